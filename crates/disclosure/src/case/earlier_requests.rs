@@ -499,11 +499,11 @@ impl EarlierRequests {
                 .any(|line| subjects.contains(&line.subject));
 
             let is_its_search = searches.contains(&id);
-            let withdrawal = if !is_withdrawn_since(follower, id, issued_at) {
+            let withdrawal = if has_same_withdrawn_order(follower, id, request.id()) {
+                Some(WithdrawnOrder::Same)
+            } else if !is_withdrawn_since(follower, id, issued_at) {
                 None
-            } else if has_same_order(follower, id, request.id())
-                || (is_its_search && are_all_searches_withdrawn)
-            {
+            } else if is_its_search && are_all_searches_withdrawn {
                 Some(WithdrawnOrder::Same)
             } else if earlier.may_be_of_case(request) {
                 Some(WithdrawnOrder::Similar)
@@ -558,7 +558,7 @@ impl EarlierRequests {
             }
         }
 
-        if is_withdrawn_with_later_request(follower, place, request.id(), issued_at) {
+        if is_withdrawn_with_later_request(follower, place, request.id()) {
             related.push(EarlierFact {
                 authority: request.authority.clone(),
                 reference: request.reference.clone(),
@@ -715,19 +715,23 @@ fn is_withdrawn_since(follower: &LogFollower, request: RequestId, issued_at: Tim
         .any(|(statement, place)| issued_at <= statement.at.min(place.logged_at).max(entered_at))
 }
 
+/// Returns whether `other` has the very same order as `request`, and its withdrawal was stated. The
+/// order's date plays no part, because one that is dated ahead is still not a new order.
+fn has_same_withdrawn_order(follower: &LogFollower, other: RequestId, request: RequestId) -> bool {
+    has_same_order(follower, other, request) && is_withdrawn_since(follower, other, Timestamp(0))
+}
+
 /// Returns whether a request that was logged after `place` has the very same order as `request`,
 /// and that order's withdrawal was stated about it.
 fn is_withdrawn_with_later_request(
     follower: &LogFollower,
     place: LeafPlace,
     request: RequestId,
-    issued_at: Timestamp,
 ) -> bool {
     follower.facts().requests().any(|(id, history)| {
         let logged = history.logged();
         logged.is_some_and(|logged| place.index < logged.index)
-            && has_same_order(follower, *id, request)
-            && is_withdrawn_since(follower, *id, issued_at)
+            && has_same_withdrawn_order(follower, *id, request)
     })
 }
 

@@ -63,6 +63,9 @@ pub struct OrderHistory {
     cases: SharedMap<RequestId, Arc<CaseHistory>>,
     /// The digest of each authority's latest logged register entry.
     authorities: Arc<BTreeMap<Name, Digest>>,
+    /// A cache of the latest withdrawal's leaf index, which is read before each share is sent.
+    #[serde(skip)]
+    last_withdrawal: Memo<Option<u64>>,
 }
 
 /// A snapshot of the logged state on which an approver's evaluation of a case depends. Comparing
@@ -128,12 +131,15 @@ impl OrderHistory {
             case: self.cases.get(&request).cloned(),
             authorities: self.authorities.clone(),
             second_looks: looks,
-            last_withdrawal: self.last_withdrawal(),
+            last_withdrawal: *self
+                .last_withdrawal
+                .0
+                .get_or_init(|| self.find_last_withdrawal()),
             until,
         }
     }
 
-    fn last_withdrawal(&self) -> Option<u64> {
+    fn find_last_withdrawal(&self) -> Option<u64> {
         self.cases
             .iter()
             .flat_map(|(_, case)| case.statements())
@@ -165,12 +171,14 @@ impl OrderHistory {
         Self {
             cases: orders.collect(),
             authorities: self.authorities.clone(),
+            last_withdrawal: Memo::default(),
         }
     }
 
     /// Forgets the order behind a request.
     pub(crate) fn forget_request(&mut self, request: RequestId) {
         self.cases.remove_mut(&request);
+        self.last_withdrawal = Memo::default();
     }
 
     /// Records a leaf if it is about an order or an authority.
@@ -184,6 +192,7 @@ impl OrderHistory {
                 let statement = CaseStatement::clone(statement);
                 let history = self.history_mut(statement.request);
                 history.statements.push((statement, place));
+                self.last_withdrawal = Memo::default();
             }
             LeafContent::Panel(decision) => {
                 let decision = PanelDecision::clone(decision);

@@ -392,6 +392,22 @@ fn a_withdrawal_counts_although_its_author_dates_it_before_the_order() {
 }
 
 #[test]
+fn a_withdrawn_order_stays_refused_although_it_is_dated_after_the_withdrawal() {
+    let mut story = Story::new();
+    let dated_ahead = |story: &mut Story, salt| {
+        let mut filing = story.filing(salt);
+        filing.order = ORDER.replace("2026-11-24T08:00", "2026-11-24T14:00");
+        story.submit_filing(filing)
+    };
+    let first = dated_ahead(&mut story, 1);
+    log_withdrawal(&mut story, &first);
+
+    story.world.now = NOON.plus(3 * HOUR);
+    let again = dated_ahead(&mut story, 2);
+    assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
+}
+
+#[test]
 fn a_withdrawn_order_for_the_current_number_opens_no_later_minute() {
     for has_records in [true, false] {
         let mut story = Story::new();
