@@ -28,6 +28,8 @@ mod verify;
 
 #[cfg(all(test, feature = "tools"))]
 mod tests;
+#[cfg(test)]
+mod vectors;
 
 pub use bailiwick_types::seal::{Revocation, SealFailure, VerifiedSignature};
 pub use container::unpack;

@@ -2,6 +2,8 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 pub(crate) mod sample;
+mod signing_tools;
+mod syntax;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
