@@ -5,6 +5,7 @@
 mod administration;
 mod backup;
 pub(crate) mod desk;
+mod direct_calls;
 mod earlier_state;
 #[cfg(feature = "tools")]
 mod edge_clock;

@@ -23,7 +23,7 @@ use super::desk::{
     Desk, QUORUMS, RETURN, config, destroy, file_of, files_of, put, renumber, vault,
 };
 use super::members::{hurry, votes};
-use super::{binary, done, fails};
+use super::{binary, direct_calls, done, fails};
 
 const SECOND_OFFICER: &str = r#"
 [[authorities.officers]]
@@ -38,6 +38,11 @@ valid_until = "2099-01-01T00:00:00Z"
 async fn operators_revoke_access_and_manage_a_new_jurisdiction() -> anyhow::Result<()> {
     let mut cluster = cluster(binary(), &[]).await?;
     a_revoked_recipient_opens_nothing(&cluster).await?;
+    direct_calls::a_vault_confirms_a_selection(&cluster).await?;
+    direct_calls::a_reviewer_sees_the_connected_approvers(&cluster).await?;
+    direct_calls::an_earlier_edge_ends_numbers(&cluster).await?;
+    direct_calls::an_earlier_clerk_enters_a_retraction(&cluster).await?;
+    direct_calls::an_earlier_edge_deletes_an_account(&cluster).await?;
     a_panel_member_is_replaced(&cluster).await?;
 
     let mut desk = Desk::new(&cluster)?;
@@ -94,7 +99,7 @@ async fn a_revoked_recipient_opens_nothing(cluster: &Running) -> anyhow::Result<
     )
     .await?;
     ensure!(cluster.values(earlier).await? == ["192.0.2.7"]);
-    Ok(())
+    direct_calls::a_recipient_reads_only_its_own_leaves(cluster, earlier).await
 }
 
 /// Hugo leaves the rights panel, and his seat goes to a person who has only a passkey.

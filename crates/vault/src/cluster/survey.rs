@@ -215,3 +215,26 @@ fn all_periods(store: &dyn ReadStore) -> Result<Vec<PeriodEnd>, StoreError> {
     }
     Ok(periods)
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_types::store::MemoryStore;
+
+    use super::*;
+
+    #[test]
+    fn a_check_of_reviewers_ends_with_its_time_or_with_unread_leaves() -> Result<(), StoreError> {
+        let store = MemoryStore::default();
+        let check = ReviewerCheck {
+            staffing: Vec::new(),
+            leaves: 7,
+            holds_during: Timestamp(100)..Timestamp(200),
+        };
+
+        for (now, holds) in [(99, false), (100, true), (199, true), (200, false)] {
+            assert_eq!(check.holds(&store, 7, Timestamp(now))?, holds, "{now}");
+        }
+        assert!(!check.holds(&store, 1_000_000, Timestamp(150))?);
+        Ok(())
+    }
+}

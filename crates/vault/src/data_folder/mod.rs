@@ -512,3 +512,25 @@ pub fn judge(found: Inspection, view: &ClusterView) -> Result<FolderReport, Plac
         unread,
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unreadable_snapshot_is_reported_unless_it_is_the_directorys() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let names = [GroupId::DIRECTORY.0, 3].map(|group| format!("groups/{group}/9.snapshot"));
+        for name in &names {
+            let path = folder.path().join(name);
+            std::fs::create_dir_all(path.parent().expect("a group's folder"))?;
+            std::fs::write(path, "half a snapshot")?;
+        }
+
+        let found = inspect(folder.path(), false)?;
+        let unread = Vec::from_iter(found.unread.iter().map(|violation| &violation.file));
+        assert_eq!(unread, [&names[1]]);
+        assert!(found.strange.is_empty());
+        Ok(())
+    }
+}
