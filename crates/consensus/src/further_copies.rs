@@ -11,13 +11,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::NodeId;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 
-use crate::locks::lock;
 use crate::raft::{Raft, index_or_zero};
 
 /// The number of consecutive commands that a slow replica must store in time before the leader

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, RwLock, Weak};
 use std::time::Duration;
 
+use bailiwick_locks::{lock, read_lock, write_lock};
 use bailiwick_storage::{Disk, StoreView, UNFINISHED, Wal, WalStatistics};
 use bailiwick_transport::{CallError, Pool, PoolOptions, Procedure};
 use bailiwick_types::{GroupId, Identity, NodeId, Timestamp, VaultNode};
@@ -20,7 +21,6 @@ use crate::error::{AskError, HostError, ReadError};
 use crate::group::{GroupKind, GroupSpec, GroupStatus, Leader, group_directory};
 use crate::hosted_group::{HostedGroup, configuration};
 use crate::leadership::failure_detector::LeaderFailureDetector;
-use crate::locks::{lock, read, write};
 use crate::membership::member_id::{self, MemberId};
 use crate::network::links::{LinkError, Links};
 use crate::options::{HostOptions, RaftTimings};
@@ -174,7 +174,7 @@ impl Host {
     }
 
     pub(crate) fn find_group(&self, id: GroupId) -> Option<Arc<HostedGroup>> {
-        read(&self.groups).get(&id).cloned()
+        read_lock(&self.groups).get(&id).cloned()
     }
 
     pub(crate) fn is_closed(&self) -> bool {
@@ -209,7 +209,7 @@ impl Host {
     }
 
     pub(crate) fn all(&self) -> Vec<Arc<HostedGroup>> {
-        read(&self.groups).values().cloned().collect()
+        read_lock(&self.groups).values().cloned().collect()
     }
 
     /// Returns this node's id.
@@ -236,12 +236,12 @@ impl Host {
     /// these nodes and from the members that its own log names. The directory group accepts all
     /// nodes.
     pub fn set_members(&self, members: BTreeMap<GroupId, BTreeSet<NodeId>>) {
-        *write(&self.listed) = members;
+        *write_lock(&self.listed) = members;
     }
 
     /// Returns whether the directory names a node as a member of a group. All nodes are in its own.
     pub(crate) fn is_listed(&self, node: NodeId, id: GroupId) -> bool {
-        let listed = read(&self.listed);
+        let listed = read_lock(&self.listed);
         id == GroupId::DIRECTORY || listed.get(&id).is_some_and(|nodes| nodes.contains(&node))
     }
 
@@ -251,7 +251,7 @@ impl Host {
             return true;
         }
 
-        let listed = read(&self.listed)
+        let listed = read_lock(&self.listed)
             .get(&group.id)
             .map(|nodes| nodes.contains(&from));
         if listed == Some(true) {
@@ -413,7 +413,7 @@ impl Host {
                     let group = Arc::new(group.await?);
                     self.bind_jurisdiction(&group).await?;
                     self.refresh_regions(&group).await;
-                    write(&self.groups).insert(spec.id, group.clone());
+                    write_lock(&self.groups).insert(spec.id, group.clone());
 
                     group
                 }
@@ -492,7 +492,7 @@ impl Host {
     pub fn remove_group(&self, id: GroupId) -> BoxFuture<'_, Result<(), HostError>> {
         Box::pin(async move {
             let _one = self.files_lock.lock().await;
-            let group = write(&self.groups).remove(&id);
+            let group = write_lock(&self.groups).remove(&id);
             if let Some(group) = group {
                 // Ignore the error: a task that panicked has stopped too.
                 let _ = group.raft.shutdown().await;
@@ -657,7 +657,7 @@ impl Host {
             let tasks = std::mem::take(&mut *lock(&self.tasks));
             tasks.iter().for_each(JoinHandle::abort);
 
-            let groups = std::mem::take(&mut *write(&self.groups));
+            let groups = std::mem::take(&mut *write_lock(&self.groups));
             let deadline = Instant::now() + SHUTDOWN_DEADLINE;
             for (id, group) in groups {
                 // Ignore the error: a task that panicked has stopped too.

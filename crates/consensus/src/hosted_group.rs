@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::Wal;
 use bailiwick_types::{GroupId, NodeId};
 use openraft::async_runtime::WatchReceiver;
@@ -22,7 +23,6 @@ use crate::error::HostError;
 use crate::further_copies::FurtherCopies;
 use crate::group::{GroupKind, GroupSpec, GroupStatus, Lag, group_directory};
 use crate::leadership::idle_groups::Activity;
-use crate::locks::lock;
 use crate::membership::member_id::{self, KnownMembers, MemberId};
 use crate::network::client::Network;
 use crate::network::links::Links;

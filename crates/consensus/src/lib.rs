@@ -20,7 +20,6 @@ mod group;
 mod host;
 mod hosted_group;
 mod leadership;
-mod locks;
 mod measure;
 mod membership;
 mod network;

@@ -17,6 +17,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::Disk;
 use bailiwick_transport::ticks::until_tick;
 use bailiwick_types::{GroupId, NodeId};
@@ -28,7 +29,6 @@ use tokio::time::{Instant, sleep};
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::options::HostOptions;
 use crate::raft::{Entry, Types};
 use crate::repair::member_calls::MemberCall;

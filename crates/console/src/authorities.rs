@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use bailiwick_api::console::AuthorityTitles;
 use bailiwick_api::desk::AuthorityCard;
 use bailiwick_casework::display_name::{checked_name, display_name};
+use bailiwick_locks::lock;
 use bailiwick_types::Name;
 
-use crate::mutex::lock;
 use crate::page_error::PageError;
 use crate::{Console, Serves};
 

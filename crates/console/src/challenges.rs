@@ -10,9 +10,9 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_types::Digest;
 
-use crate::mutex::lock;
 use crate::tickets::{TICKET_LIFETIME, secret};
 
 /// The source of sign-in challenges, with the ones that have been used.

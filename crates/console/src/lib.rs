@@ -30,7 +30,6 @@ mod config;
 mod guard;
 mod heartbeat;
 mod moments;
-mod mutex;
 mod page_error;
 mod pages;
 mod people;

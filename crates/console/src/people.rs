@@ -21,11 +21,11 @@ use bailiwick_api::moment::Moment;
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::passkey::Credential;
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::ceremony::PasskeyUse;
-use crate::mutex;
 
 /// The maximum number of passkeys of each kind per person. Adding another removes the oldest.
 const MAX_PASSKEYS: usize = 8;
@@ -96,7 +96,7 @@ pub fn write_people(data: &Path, people: &[EnrolledPerson]) -> anyhow::Result<()
 
 /// Locks the data folder until the result is dropped, so that the console and a command do not
 /// overwrite each other's changes.
-fn lock(data: &Path) -> anyhow::Result<File> {
+fn lock_folder(data: &Path) -> anyhow::Result<File> {
     File::open(data)
         .and_then(|folder| folder.lock().map(|()| folder))
         .with_context(|| format!("lock {}", data.display()))
@@ -112,7 +112,7 @@ pub fn remove(data: &Path, person: &Name) -> anyhow::Result<(usize, usize)> {
         return Ok((0, 0));
     }
 
-    let _lock = lock(data)?;
+    let _lock = lock_folder(data)?;
     let folder = data.join("invitations");
     let invitations = forget(&folder, |invited| invited.person == *person)
         .with_context(|| format!("read {}", folder.display()))?;
@@ -171,7 +171,7 @@ impl People {
     /// Locks the cache, and reloads the file if it has changed. If the new file is invalid, the
     /// previous list stays in use.
     fn lock_cache(&self) -> MutexGuard<'_, PeopleCache> {
-        let mut known = mutex::lock(&self.cache);
+        let mut known = lock(&self.cache);
         let stamp = stamp(&self.data);
         if stamp != known.stamp {
             match read(&self.data) {
@@ -196,7 +196,7 @@ impl People {
     /// # Errors
     /// When the code was used before, or the folder cannot be written.
     pub(crate) fn enrol(&self, code: &str, made: &EnrolledPerson) -> anyhow::Result<()> {
-        let _lock = lock(&self.data)?;
+        let _lock = lock_folder(&self.data)?;
         std::fs::remove_file(invitation(&self.data, code)).context("the code was used before")?;
         let mut people = self.now().to_vec();
         match people

@@ -10,6 +10,7 @@ use axum::Router;
 use bailiwick_daemon::CancellationToken;
 use bailiwick_daemon::http::accept_connections;
 use bailiwick_daemon::lifecycle::Hangups;
+use bailiwick_locks::lock;
 use bailiwick_service::http::serve_router;
 use bailiwick_types::Timestamp;
 use rustls::ServerConfig;
@@ -19,7 +20,6 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
 use crate::config::BrowserTls;
-use crate::mutex::lock;
 
 /// The maximum number of concurrent connections. Idle ones are closed to make room for new ones.
 const CONNECTIONS: usize = 512;

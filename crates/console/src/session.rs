@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::{IdentityKey, sha256};
+use bailiwick_locks::lock;
 use bailiwick_types::{Digest, Name, RequestId, SubjectPseudonym};
 
-use crate::mutex::lock;
 use crate::pages::desk::OrderDraft;
 use crate::tickets::secret;
 

@@ -6,9 +6,8 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
+use bailiwick_locks::lock;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
-
-use crate::mutex::lock;
 
 /// The maximum number of values that are stored for forms that have yet to be submitted. Adding
 /// another drops the oldest.

@@ -19,13 +19,14 @@ mod usability;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use anyhow::Context;
 use bailiwick_ceremony::configuration::{Generator, Paths, overlay};
 use bailiwick_ceremony::{Bundle, DOCUMENT_BYTES, Kind, UnpackedFile};
 use bailiwick_envelope::{IdentityKey, sha256};
+use bailiwick_locks::lock;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Digest, Name};
 use serde::{Deserialize, Serialize};
@@ -298,7 +299,7 @@ impl MemberFolder {
 /// service cannot replace that file when it fetches a bundle.
 fn is_superseded(copied: &str, accepted: &str) -> bool {
     let digests = Some([copied, accepted].map(|text| sha256(text.as_bytes())));
-    let mut known = SUPERSEDED.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut known = lock(&SUPERSEDED);
     if *known == digests {
         return true;
     }
@@ -321,7 +322,7 @@ fn is_superseded(copied: &str, accepted: &str) -> bool {
 
 /// Records why this process has refused the bundle in its folder, and logs a new reason.
 pub(crate) fn set_bundle_fault(fault: Option<String>) {
-    let mut recorded = FAULT.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut recorded = lock(&FAULT);
     if let Some(line) = fault.as_ref().filter(|_| fault != *recorded) {
         tracing::error!("{line}");
     }
@@ -330,7 +331,7 @@ pub(crate) fn set_bundle_fault(fault: Option<String>) {
 
 /// Returns the reason that this process has refused the bundle in its folder, if it has.
 pub(crate) fn bundle_fault() -> Option<String> {
-    FAULT.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    lock(&FAULT).clone()
 }
 
 /// Returns the places of a member's files, given its two folders.

@@ -8,11 +8,12 @@ use std::fs::{File, Metadata};
 use std::io::{self, Read};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, anyhow};
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_policy::Register;
 use bailiwick_policy::register::REGISTER_BYTES;
 use bailiwick_types::Digest;
@@ -59,7 +60,7 @@ pub(crate) fn stamp(file: &Metadata) -> Stamp {
 }
 
 fn load(path: &Path, now: Instant) -> io::Result<CachedFile> {
-    let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut files = lock(&FILES);
     let file = File::open(path)?;
     let stamp = stamp(&file.metadata()?);
     let cached = files.get(path);

@@ -6,11 +6,12 @@
 //! the signer counts once the bundle beside the file shows that it is rightful.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_ceremony::BundleVersion;
 use bailiwick_envelope::IdentityKey;
+use bailiwick_locks::lock;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -128,7 +129,7 @@ impl TrustSource {
     }
 
     fn lock_state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Reads the file as it is on disk now.

@@ -15,6 +15,7 @@ use bailiwick_client::intake::{find_request, list_requests};
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Name, RequestId};
@@ -26,7 +27,6 @@ use super::entering::{EnterIn, Preparation};
 use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order, unavailable};
 use super::found::enter_people;
 use super::preservations::own_case;
-use crate::locks::lock;
 
 /// The pause before an unfinished plan is tried again. It doubles after each failure, up to the
 /// longest.

@@ -10,11 +10,11 @@ use bailiwick_client::Cluster;
 use bailiwick_client::intake::find_request;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_locks::lock;
 use bailiwick_types::RequestState;
 use futures::future::join_all;
 
 use super::inbox::Inbox;
-use crate::locks::lock;
 
 /// The maximum number of requests that are read from the vaults at a time.
 const READS_PER_REFRESH: usize = 64;

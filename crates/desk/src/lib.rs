@@ -48,7 +48,6 @@ mod inbox;
 mod inbox_keys;
 mod last_views;
 mod letters;
-mod locks;
 mod mail;
 mod missing_parts;
 mod objections;
@@ -97,6 +96,7 @@ use bailiwick_daemon::trust_source::TrustSource;
 use bailiwick_daemon::{clock, disk_space, files, process, reporting, revocations, service};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::request::Recipient;
+use bailiwick_locks::lock;
 use bailiwick_policy::Policy;
 use bailiwick_service::http;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
@@ -451,7 +451,7 @@ impl Health for Desk {
             .into_iter()
             .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
 
-        let backup = locks::lock(&self.backup).fault();
+        let backup = lock(&self.backup).fault();
 
         let mut faults: Vec<String> = self
             .source

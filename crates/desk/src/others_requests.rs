@@ -18,11 +18,11 @@ use bailiwick_client::intake::{list_requests, read_request};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_locks::lock;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use super::Desk;
 use super::inbox::Inbox;
-use crate::locks::lock;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
 const PAGE: u32 = 500;

@@ -12,6 +12,7 @@ use bailiwick_client::register::read_register_from;
 use bailiwick_daemon::register_file;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::DRILL;
+use bailiwick_locks::lock;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Policy, Register};
 use bailiwick_service::http::{Call, Problem};
@@ -20,7 +21,6 @@ use bailiwick_types::{Jurisdiction, Name};
 use futures::future::join_all;
 
 use super::Desk;
-use crate::locks::lock;
 
 /// The register file that the desk's configuration names. Without one, the register is empty.
 pub(super) struct OwnRegister {

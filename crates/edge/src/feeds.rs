@@ -3,11 +3,12 @@
 //! notice its silence. Many backends never read the edge's answers.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bailiwick_daemon::exposition::{WordLabel, registered};
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_types::Name;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -114,7 +115,7 @@ impl Feeds {
     }
 
     fn update(&self, backend: &Name, change: impl FnOnce(&mut Feed)) {
-        let mut backends = self.backends.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut backends = lock(&self.backends);
         if !backends.contains_key(backend) && backends.len() < BACKENDS {
             backends.insert(backend.clone(), self.new_feed(backend));
         }
@@ -143,7 +144,7 @@ impl Feeds {
 
     /// Returns a line for each recent fault of each backend.
     pub(super) fn faults(&self, now: Instant) -> Vec<String> {
-        let backends = self.backends.lock().unwrap_or_else(PoisonError::into_inner);
+        let backends = lock(&self.backends);
         let is_recent = |at: &Instant| now.duration_since(*at) < REPORTED_FOR;
         let mut lines = Vec::new();
         for (backend, feed) in backends.iter() {

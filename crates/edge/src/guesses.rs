@@ -8,11 +8,12 @@
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use bailiwick_api::edge::{RecordResult, RecordStatus};
 use bailiwick_client::normalise::{ContentTag, NormalisedRecord};
 use bailiwick_envelope::record::Plaintext;
+use bailiwick_locks::lock;
 use bailiwick_types::RecordId;
 
 use super::put::conflict_error;
@@ -101,7 +102,7 @@ impl Guesses {
                 (&self.addresses, event, EXACT_ADDRESSES)
             }
         };
-        let mut events = events.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut events = lock(events);
         let guess = own_id.map_or(Guess::Value, |_| Guess::Content);
         (!events.admit(event, content, limit)).then_some(guess)
     }

@@ -6,7 +6,7 @@
 //! one piece, and no ending links the old pseudonym to the new one.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, RwLock};
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
@@ -14,6 +14,7 @@ use bailiwick_client::pseudonym_keys::read_schedule;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
 use bailiwick_envelope::pseudonym_keys::{ScheduledKey, key_at};
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Minute, Timestamp};
 use futures::future::join_all;
@@ -74,7 +75,7 @@ impl Schedules {
     }
 
     fn get(&self, jurisdiction: Jurisdiction) -> Option<Reading> {
-        let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let known = read_lock(&self.0);
         known.get(&jurisdiction).cloned()
     }
 }
@@ -104,11 +105,7 @@ impl Edge {
             .await
             .map_err(|failure| unreachable(jurisdiction, &failure))?
             .into();
-        let mut known = self
-            .schedules
-            .0
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut known = write_lock(&self.schedules.0);
         known.insert(jurisdiction, (asked_at, schedule.clone()));
         Ok(schedule)
     }

@@ -6,12 +6,13 @@
 //! number that was stored before the call asked.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use anyhow::{anyhow, ensure};
 use bailiwick_api::edge::BATCH_RECORDS;
 use bailiwick_api::numbers::FindNumbers;
 use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_locks::lock;
 use bailiwick_types::{ShardId, SubjectPseudonym};
 use futures::future::join_all;
 use tokio::sync::oneshot;
@@ -98,7 +99,7 @@ impl NumberLookups {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Channel, Question>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -5,11 +5,12 @@
 //! message, because that may name an unknown key of the record.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_daemon::exposition::registered;
+use bailiwick_locks::lock;
 use prometheus_client::encoding::{EncodeLabelValue, LabelValueEncoder};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -167,10 +168,7 @@ impl Refusals {
         for (reason, records) in &tally.0 {
             let (field, code) = reason;
             self.count(code, *records);
-            let mut logged_at = self
-                .logged_at
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner);
+            let mut logged_at = lock(&self.logged_at);
             if logged_at
                 .get(reason)
                 .is_none_or(|at| at.elapsed() >= LOGGED_EVERY)

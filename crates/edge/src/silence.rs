@@ -5,11 +5,12 @@
 //! answers.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_client::{Cluster, calls};
+use bailiwick_locks::lock;
 use bailiwick_types::Jurisdiction;
 use futures::future::join_all;
 
@@ -159,8 +160,6 @@ impl<'a> Patience<'a> {
     }
 
     fn abandoned(&self) -> MutexGuard<'_, BTreeSet<Jurisdiction>> {
-        self.abandoned
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.abandoned)
     }
 }

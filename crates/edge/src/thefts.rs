@@ -5,13 +5,14 @@
 //! signed it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, RwLock};
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::{SendError, TrustFile, calls};
 use bailiwick_daemon::current::Current;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration};
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_types::{Jurisdiction, Name, ShardId, Timestamp};
 use futures::future::join_all;
 use tokio::sync::Notify;
@@ -43,12 +44,12 @@ pub(super) struct StolenBackends {
 
 impl StolenBackends {
     pub(super) fn since(&self, jurisdiction: Jurisdiction, backend: &Name) -> Option<Timestamp> {
-        let thefts = self.thefts.read().unwrap_or_else(PoisonError::into_inner);
+        let thefts = read_lock(&self.thefts);
         thefts.get(backend)?.get(&jurisdiction).copied()
     }
 
     pub(super) fn insert(&self, jurisdiction: Jurisdiction, backend: Name, since: Timestamp) {
-        let mut thefts = self.thefts.write().unwrap_or_else(PoisonError::into_inner);
+        let mut thefts = write_lock(&self.thefts);
         let known = thefts.entry(backend.clone()).or_default();
         if known.get(&jurisdiction).is_none_or(|known| since < *known) {
             tracing::warn!(%jurisdiction, %backend, %since, "refusing a backend that has been declared stolen");
@@ -67,18 +68,18 @@ impl StolenBackends {
 
     /// Remembers that a backend has called.
     pub(super) fn note_caller(&self, backend: &Name) {
-        let callers = self.callers.read().unwrap_or_else(PoisonError::into_inner);
+        let callers = read_lock(&self.callers);
         let is_new = callers.len() < REPORTED_BACKENDS && !callers.contains(backend);
         drop(callers);
         if is_new {
-            let mut callers = self.callers.write().unwrap_or_else(PoisonError::into_inner);
+            let mut callers = write_lock(&self.callers);
             callers.insert(backend.clone());
             self.new_caller.notify_one();
         }
     }
 
     fn callers(&self) -> Vec<Name> {
-        let callers = self.callers.read().unwrap_or_else(PoisonError::into_inner);
+        let callers = read_lock(&self.callers);
         callers.iter().cloned().collect()
     }
 

@@ -3,13 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
+use bailiwick_locks::lock;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::{Jurisdiction, NodeId, ShardId, Timestamp};
 use futures::StreamExt;
@@ -180,10 +181,6 @@ fn group_by_voters(
         }
     }
     shared
-}
-
-fn lock(clocks: &Mutex<VaultClocks>) -> MutexGuard<'_, VaultClocks> {
-    clocks.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Returns whether two clocks are as close as a session requires.

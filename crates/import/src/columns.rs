@@ -5,11 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, PhoneInput, RecordInput};
 use bailiwick_client::normalise::RecordRow;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_locks::lock;
 
 use super::number_rows;
 
@@ -163,7 +164,7 @@ struct IgnoredColumns(Arc<Mutex<BTreeSet<String>>>);
 
 impl IgnoredColumns {
     fn lock(&self) -> MutexGuard<'_, BTreeSet<String>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

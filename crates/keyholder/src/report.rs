@@ -2,7 +2,7 @@
 //! does not sign keys or release a request.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_api::compat::EMPTY_REGISTER;
 use bailiwick_api::services::JurisdictionReport;
@@ -10,6 +10,7 @@ use bailiwick_daemon::publishing::confirmation;
 use bailiwick_daemon::reporting::{Reporting, TrustComparison, trust_digest};
 use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_envelope::ticket::DRILL;
+use bailiwick_locks::lock;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::{Jurisdiction, RequestId};
 use futures::future::BoxFuture;
@@ -35,9 +36,7 @@ struct JurisdictionWaits {
 
 impl WaitReasons {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, JurisdictionWaits>> {
-        self.by_jurisdiction
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
+        lock(&self.by_jurisdiction)
     }
 
     /// Records why the latest key certificate was refused. `None` means that it was signed.

@@ -10,7 +10,8 @@
 use std::ops::Range;
 use std::sync::Mutex;
 
-use crate::lock::lock_ignoring_poison;
+use bailiwick_locks::lock;
+
 use crate::merge::RowVersion;
 
 /// The usual size in bytes of an allocation that several rows share.
@@ -156,7 +157,7 @@ impl Chunks {
         } else {
             doubled.min(CHUNK_BYTES).max(length)
         };
-        let spare = (capacity == CHUNK_BYTES).then(|| lock_ignoring_poison(&SPARE).pop());
+        let spare = (capacity == CHUNK_BYTES).then(|| lock(&SPARE).pop());
         let chunk = spare.flatten();
         self.chunks
             .push(chunk.unwrap_or_else(|| Vec::with_capacity(capacity)));
@@ -168,7 +169,7 @@ impl Drop for Chunks {
     fn drop(&mut self) {
         for mut chunk in self.chunks.drain(..) {
             if chunk.capacity() == CHUNK_BYTES {
-                let mut spare = lock_ignoring_poison(&SPARE);
+                let mut spare = lock(&SPARE);
                 if spare.len() < MAX_SPARE_CHUNKS {
                     chunk.clear();
                     spare.push(chunk);
@@ -204,7 +205,7 @@ mod tests {
             drop(chunks);
 
             // Other tests of this process may take a few chunks meanwhile.
-            assert!((1..=MAX_SPARE_CHUNKS).contains(&lock_ignoring_poison(&SPARE).len()));
+            assert!((1..=MAX_SPARE_CHUNKS).contains(&lock(&SPARE).len()));
         }
     }
 

@@ -8,10 +8,9 @@ use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::StoreError;
 use rustix::io::Errno;
-
-use crate::lock::lock_ignoring_poison;
 
 /// The reason that a record store could not be read or written. It succeeds
 /// [`StoreError`], which is only a text, and converts to it.
@@ -76,12 +75,12 @@ struct Findings {
 
 impl FirstDamage {
     pub(crate) fn get(&self) -> Option<String> {
-        lock_ignoring_poison(&self.0).description.clone()
+        lock(&self.0).description.clone()
     }
 
     /// Returns the description if the whole content must be replaced.
     pub(crate) fn total(&self) -> Option<String> {
-        let findings = lock_ignoring_poison(&self.0);
+        let findings = lock(&self.0);
         findings.description.clone().filter(|_| findings.is_total)
     }
 
@@ -96,7 +95,7 @@ impl FirstDamage {
     }
 
     fn add(&self, description: &str, is_total: bool) {
-        let mut findings = lock_ignoring_poison(&self.0);
+        let mut findings = lock(&self.0);
         if findings.description.is_none() || (is_total && !findings.is_total) {
             findings.description = Some(crate::compat::with_damage_mark(description));
         }
@@ -106,7 +105,7 @@ impl FirstDamage {
 
     /// Forgets the damage unless it is total, and returns whether it did.
     pub(crate) fn clear(&self) -> bool {
-        let mut findings = lock_ignoring_poison(&self.0);
+        let mut findings = lock(&self.0);
         if !findings.is_total {
             findings.description = None;
         }
@@ -134,9 +133,9 @@ impl FirstDamage {
         &self,
         work: impl FnOnce() -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
-        let before = lock_ignoring_poison(&self.0).count;
+        let before = lock(&self.0).count;
         let value = work()?;
-        let findings = lock_ignoring_poison(&self.0);
+        let findings = lock(&self.0);
         if findings.is_total || findings.count != before {
             let description = findings.description.clone().unwrap_or_default();
             return Err(StoreFault::Damaged(description).into());

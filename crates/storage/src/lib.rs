@@ -26,7 +26,6 @@ mod deprecated;
 pub mod disk;
 mod filter;
 mod key;
-mod lock;
 mod merge;
 mod overlay;
 mod pieces;

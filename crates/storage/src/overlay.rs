@@ -12,12 +12,12 @@ use std::ops::Bound;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::{KeyRange, Table};
 
 use crate::chunks::{Chunks, Place};
 use crate::filter::KeyHash;
 use crate::key::{Key, is_after, is_before, key_prefix_as_number};
-use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, RowVersion};
 
 /// The number of rows that a checkpoint fetches from memory together.
@@ -266,7 +266,7 @@ impl TableWrites {
     /// Adds the latest writes to the hash table, and returns the indexes.
     fn updated_hash_index(&self) -> MutexGuard<'_, Indexes> {
         let seed = *SEED;
-        let mut indexes = lock_ignoring_poison(&self.indexes);
+        let mut indexes = lock(&self.indexes);
         for (index, key) in self.keys_after(indexes.same_hash.len()) {
             let hash = KeyHash::with_seed(seed, key);
             let earlier = indexes.hashed.insert(hash.0, index);
@@ -299,7 +299,7 @@ impl TableWrites {
         sequence: u64,
         status: TableStatus,
     ) -> Vec<Change> {
-        let mut guard = lock_ignoring_poison(&self.indexes);
+        let mut guard = lock(&self.indexes);
         let indexes = &mut *guard;
         let copy = |(key, value): RowVersion<'_>| (key.to_vec(), value.map(<[u8]>::to_vec));
         if indexes.unindexed_scans < UNINDEXED_SCANS

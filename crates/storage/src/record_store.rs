@@ -27,13 +27,13 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use bailiwick_locks::{lock, read_lock, write_lock};
 use bailiwick_types::store::{StoreError, Table, WriteStore};
 
 use crate::damage::{FirstDamage, StoreFault};
 use crate::disk::{Disk, DiskFile};
-use crate::lock::lock_ignoring_poison;
 use crate::overlay::Layer;
 use crate::redb_backend::RedbFile;
 use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
@@ -126,11 +126,11 @@ struct State {
 impl Inner {
     // The state changes in single steps, so a poisoned lock is still consistent.
     fn read_state(&self) -> RwLockReadGuard<'_, State> {
-        self.state.read().unwrap_or_else(PoisonError::into_inner)
+        read_lock(&self.state)
     }
 
     fn state_mut(&self) -> RwLockWriteGuard<'_, State> {
-        self.state.write().unwrap_or_else(PoisonError::into_inner)
+        write_lock(&self.state)
     }
 
     fn base(&self) -> Base {
@@ -143,7 +143,7 @@ impl Inner {
 
     /// Closes the replaced files that no view reads any more.
     fn close_replaced_files(&self) {
-        lock_ignoring_poison(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
+        lock(&self.replaced).retain(|database| Arc::strong_count(database) > 1);
     }
 
     /// Fails if the store's existing files must not be rewritten or removed.
@@ -251,7 +251,7 @@ impl Inner {
         catalogue: &mut Catalogue,
     ) -> Result<(), StoreFault> {
         catalogue.count_checkpoint();
-        let mut changes = lock_ignoring_poison(&self.changes);
+        let mut changes = lock(&self.changes);
         for (table, writes, status) in layer.touched_tables(u64::MAX) {
             let mut changed_keys = changes.as_mut().map(|all| all.entry(table).or_default());
             if let Some(changed_keys) = &mut changed_keys {
@@ -418,7 +418,7 @@ impl RecordStore {
         if inner.catalogue().layout.as_ref() == Some(layout) {
             return Ok(());
         }
-        let _committing = lock_ignoring_poison(&inner.committing);
+        let _committing = lock(&inner.committing);
         if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
         }
@@ -462,7 +462,7 @@ impl RecordStore {
         if self.unflushed_bytes() >= self.inner.options.overlay_bytes {
             self.checkpoint()?;
         }
-        let _writing = lock_ignoring_poison(&self.inner.writing);
+        let _writing = lock(&self.inner.writing);
         let view = self.read();
         let damage = view.base.damage().clone();
         let mut transaction = Transaction::new(view);
@@ -525,7 +525,7 @@ impl RecordStore {
     /// [`StoreError`] when the disk fails; the state after a crash is then an older one.
     pub fn checkpoint(&self) -> Result<(), StoreError> {
         let inner = &self.inner;
-        let _committing = lock_ignoring_poison(&inner.committing);
+        let _committing = lock(&inner.committing);
         if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
         }
@@ -533,7 +533,7 @@ impl RecordStore {
         // First write any rows that a failed earlier flush left in memory.
         inner.flush()?;
         {
-            let _writing = lock_ignoring_poison(&inner.writing);
+            let _writing = lock(&inner.writing);
             let mut state = inner.state_mut();
             if !read_layer(&state.active).is_empty() {
                 state.frozen = Some(std::mem::take(&mut state.active));
@@ -575,8 +575,8 @@ impl RecordStore {
     /// file any more, and a checkpoint does nothing.
     pub fn abandon(&self) {
         self.stop_maintenance();
-        let _maintaining = lock_ignoring_poison(&self.inner.maintaining);
-        let _committing = lock_ignoring_poison(&self.inner.committing);
+        let _maintaining = lock(&self.inner.maintaining);
+        let _committing = lock(&self.inner.committing);
         self.inner.is_abandoned.store(true, Ordering::SeqCst);
     }
 }

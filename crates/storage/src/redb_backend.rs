@@ -13,12 +13,12 @@ use std::ops::Deref;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use redb::backends::InMemoryBackend;
 use redb::{Builder, Database, DatabaseError, StorageBackend, StorageError};
 
 use crate::damage::{FirstDamage, StoreFault, damaged, read_error, wrong_checksum};
 use crate::disk::DiskFile;
-use crate::lock::lock_ignoring_poison;
 use crate::redb_tables::store_error;
 
 /// The size of redb's smallest page. All its reads and writes begin at a multiple of this.
@@ -104,9 +104,7 @@ impl RedbFile {
         if first == 0 {
             file.file.drop_cached_pages();
         }
-        let end = lock_ignoring_poison(&file.checksums)
-            .len()
-            .min(first + SCRUB_PAGES);
+        let end = lock(&file.checksums).len().min(first + SCRUB_PAGES);
         let mut bytes = 0;
         for page in first..end {
             bytes += file.verify_page(page)? as u64;
@@ -157,7 +155,7 @@ impl CheckedFile {
         read.map_err(read_error("reading", &self.path))?;
         for (page, bytes) in (first..).zip(bytes.chunks(PAGE_BYTES)) {
             let actual = PageChecksum::new(bytes);
-            let mut checksums = lock_ignoring_poison(&self.checksums);
+            let mut checksums = lock(&self.checksums);
             let expected = checksum_mut(&mut checksums, page);
             if expected.length < actual.length {
                 *expected = actual;
@@ -170,7 +168,7 @@ impl CheckedFile {
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let first = page_number(offset)?;
-        let mut checksums = lock_ignoring_poison(&self.checksums);
+        let mut checksums = lock(&self.checksums);
         let written = self.file.write_at(offset, bytes);
         for (page, bytes) in (first..).zip(bytes.chunks(PAGE_BYTES)) {
             *checksum_mut(&mut checksums, page) = match written {
@@ -201,9 +199,9 @@ impl CheckedFile {
 
         // Commits must not wait for the disk, so read without the lock first. A commit may change
         // the page meanwhile.
-        let before = expected(&lock_ignoring_poison(&self.checksums));
+        let before = expected(&lock(&self.checksums));
         compare(before).or_else(|_| {
-            let checksums = lock_ignoring_poison(&self.checksums);
+            let checksums = lock(&self.checksums);
             compare(expected(&checksums))
         })
     }
@@ -250,7 +248,7 @@ impl StorageBackend for Backend {
     }
 
     fn set_len(&self, length: u64) -> Result<(), io::Error> {
-        let mut checksums = lock_ignoring_poison(&self.0.checksums);
+        let mut checksums = lock(&self.0.checksums);
         checksums.truncate(usize::try_from(length).unwrap_or(usize::MAX) / PAGE_BYTES);
         self.note(self.0.file.set_length(length))
     }

@@ -8,8 +8,9 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt;
 use std::ops::Bound;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_types::store::{
     KeyRange, ReadStore, Row, StoreError, Table, WriteStore, is_empty_range,
 };
@@ -37,7 +38,7 @@ pub(crate) type SharedLayer = Arc<RwLock<Layer>>;
 
 pub(crate) fn read_layer(layer: &SharedLayer) -> RwLockReadGuard<'_, Layer> {
     // Poisoning is harmless: a transaction that panics is rolled back.
-    layer.read().unwrap_or_else(PoisonError::into_inner)
+    read_lock(layer)
 }
 
 /// The store's durable state as of one commit.
@@ -263,8 +264,7 @@ impl Transaction {
     }
 
     fn lock_newest_layer(&self) -> RwLockWriteGuard<'_, Layer> {
-        let newest = &self.view.layers[0];
-        newest.write().unwrap_or_else(PoisonError::into_inner)
+        write_lock(&self.view.layers[0])
     }
 
     fn push<'rows>(

@@ -25,10 +25,11 @@ mod writer;
 
 use std::fmt;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 
@@ -565,11 +566,7 @@ struct ThreadOwner {
 impl ThreadOwner {
     fn close(&self) {
         self.shared.close();
-        let thread = self
-            .thread
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take();
+        let thread = lock(&self.thread).take();
         // A callback on the writer thread may drop the last handle, and a thread cannot join
         // itself.
         if let Some(thread) = thread

@@ -5,9 +5,11 @@
 
 use std::future::poll_fn;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::task::Poll;
 use std::time::{Duration, Instant};
+
+use bailiwick_locks::lock;
 
 /// The longest pause that is no stall. It is shorter than every election timeout in the tests.
 const LONGEST_PAUSE: Duration = Duration::from_millis(300);
@@ -38,7 +40,7 @@ async fn until_stall(mut test: Pin<Box<impl Future<Output = ()>>>) -> bool {
     });
 
     poll_fn(|context| {
-        let last_beat = *last_beat.lock().unwrap_or_else(PoisonError::into_inner);
+        let last_beat = *lock(&last_beat);
         if last_beat.elapsed() > LONGEST_PAUSE {
             return Poll::Ready(false);
         }
@@ -50,7 +52,7 @@ async fn until_stall(mut test: Pin<Box<impl Future<Output = ()>>>) -> bool {
 /// Notes the present time, unless the machine has stalled since the last beat. Returns whether it
 /// did.
 fn beat(last_beat: &Mutex<Instant>) -> bool {
-    let mut last_beat = last_beat.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut last_beat = lock(last_beat);
     let now = Instant::now();
     let is_steady = now - *last_beat <= LONGEST_PAUSE;
     if is_steady {

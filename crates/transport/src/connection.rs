@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::Identity;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
@@ -21,7 +22,7 @@ use tokio_rustls::client::TlsStream;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::dial::dial;
-use crate::duplex::{AddStream, Link, lock};
+use crate::duplex::{AddStream, Link};
 use crate::error::{CallError, ConnectError, StreamError};
 use crate::frame::{Frame, FrameError, Hello, Kind, call_error, split_error};
 use crate::limits::{

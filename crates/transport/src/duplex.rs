@@ -2,18 +2,14 @@
 //! table of open streams.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
+
+use bailiwick_locks::lock;
 
 use crate::error::StreamError;
 use crate::frame::{Frame, FrameError, Kind, call_error};
 use crate::stream::{CreditExceeded, StreamState};
 use crate::wire::Outbound;
-
-/// Locks a mutex, ignoring poisoning. Every critical section here is a single insertion, removal or
-/// take, so a panic leaves the data consistent.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// One connection's outgoing frame queue and its open streams.
 pub(crate) struct Link {

@@ -7,12 +7,12 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::Name;
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
 use crate::connection::{ConnectOptions, Connection};
-use crate::duplex::lock;
 use crate::error::ConnectError;
 use crate::limits::POOL_CONNECTIONS;
 use crate::peer::ExpectedPeer;

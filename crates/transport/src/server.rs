@@ -10,6 +10,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::{Identity, PeerRole};
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
@@ -20,7 +21,6 @@ use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
 use crate::counters::{Counters, RefusalReason};
-use crate::duplex::lock;
 use crate::error::Refusal;
 use crate::frame::{ErrorClass, Frame, FrameError, Hello, Kind, error_frame};
 use crate::limits::{HEADER_BYTES, HELLO_BYTES};

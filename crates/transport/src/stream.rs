@@ -8,12 +8,13 @@
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use bailiwick_locks::lock;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
 use tokio::sync::{Notify, mpsc};
 use tokio_util::sync::CancellationToken;
 
-use crate::duplex::{Link, lock};
+use crate::duplex::Link;
 use crate::error::StreamError;
 use crate::frame::{Frame, Kind};
 use crate::limits::{CREDIT_STEP_BYTES, MESSAGE_OVERHEAD_BYTES, STREAM_WINDOW_BYTES};

@@ -18,6 +18,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant, SystemTime};
 
 use arc_swap::ArcSwap;
+use bailiwick_locks::lock;
 use bailiwick_types::{Identity, Name, PeerRole, Timestamp};
 use rustls::client::{Resumption, WebPkiServerVerifier};
 use rustls::crypto::CryptoProvider;
@@ -32,7 +33,6 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-use crate::duplex::lock;
 use crate::limits::{EXPIRY_NOTICE, EXPIRY_REMINDER_PERIOD, TLS_FILE_BYTES};
 use crate::list_exchange::ALPN_LISTS;
 use crate::peer::{ExpectedPeer, IdentityError, peer_identity};

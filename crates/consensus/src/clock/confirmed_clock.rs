@@ -8,13 +8,13 @@
 
 use std::sync::RwLock;
 
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_types::Timestamp;
 use futures::future::join_all;
 use tokio::time::{Duration, Instant};
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::{read, write};
 
 /// The clock counts as having jumped if it differs from the expected time by more than this.
 /// Followers tolerate twice this difference.
@@ -42,7 +42,7 @@ impl ConfirmedClock {
     /// Returns the clock reading `own` if it is plausible, or else the confirmed time plus the time
     /// elapsed since. Returns `None` if the other voters must be asked first.
     fn read(&self, own: Timestamp, at: Instant) -> Option<Timestamp> {
-        let known = (*read(&self.known))?;
+        let known = (*read_lock(&self.known))?;
         let since = at.saturating_duration_since(known.at);
         let expected = known.time.plus(since);
         if expected.since(own) > JUMP {
@@ -58,7 +58,7 @@ impl ConfirmedClock {
     }
 
     fn confirm(&self, time: Timestamp, at: Instant, is_own: bool) {
-        *write(&self.known) = Some(ConfirmedTime { time, at, is_own });
+        *write_lock(&self.known) = Some(ConfirmedTime { time, at, is_own });
     }
 }
 

@@ -15,12 +15,12 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use bailiwick_types::{NodeId, Timestamp};
 use openraft::EntryPayload;
 use openraft::raft::AppendEntriesRequest;
 use tokio::time::{Duration, Instant};
 
-use crate::locks::lock;
 use crate::raft::Types;
 
 /// How long a follower refuses a leader whose timestamp is too far ahead. If enough voters are up,

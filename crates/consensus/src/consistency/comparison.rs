@@ -6,6 +6,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::Wal;
 use bailiwick_types::{Digest, GroupId, NodeId};
 use serde::{Deserialize, Serialize};
@@ -16,7 +17,6 @@ use crate::consistency::agreement::{Agreement, Digests, Evidence, judge_at};
 use crate::consistency::content_digest::{digest_contents, verify_files};
 use crate::consistency::running_digest::{DigestPoint, Sums};
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::storage::group_machine::run_blocking;
 
 /// How long another replica's last report stays valid.

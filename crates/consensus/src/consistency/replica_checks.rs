@@ -5,13 +5,13 @@ use std::io;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{Disk, StoreView, write_snapshot_of};
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use tokio::sync::oneshot;
 
 use crate::consistency::agreement::Agreement;
 use crate::consistency::running_digest::{DigestPoint, RunningDigest, STRETCH, points_after};
-use crate::locks::lock;
 use crate::raft::{decode, encode};
 use crate::storage::group_machine::{APPLIED_TABLE, GroupMachine};
 

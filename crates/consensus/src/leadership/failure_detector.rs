@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, RwLock, Weak};
 use std::time::Duration;
 
+use bailiwick_locks::{lock, read_lock, write_lock};
 use bailiwick_transport::ticks::until_tick;
 use bailiwick_types::NodeId;
 use tokio::task::JoinHandle;
@@ -20,7 +21,6 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::{lock, read, write};
 use crate::membership::member_id::MemberId;
 
 /// How often the failure detector checks whether another node has become the leader of one of this
@@ -80,7 +80,7 @@ impl LeaderFailureDetector {
 
     /// Returns whether the latest check found that the node's process has ended.
     pub(crate) fn has_failed(&self, node: NodeId) -> bool {
-        read(&self.failed).contains(&node)
+        read_lock(&self.failed).contains(&node)
     }
 
     /// Records whether a connection attempt found that `node`'s process has ended. Returns `true`
@@ -89,7 +89,7 @@ impl LeaderFailureDetector {
         if has_failed == self.has_failed(node) {
             return false;
         }
-        let mut failed = write(&self.failed);
+        let mut failed = write_lock(&self.failed);
         if has_failed {
             failed.insert(node)
         } else {

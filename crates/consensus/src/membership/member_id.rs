@@ -25,6 +25,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{Disk, GroupLog, GroupState};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
@@ -33,7 +34,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::HostError;
 use crate::group::{GroupSpec, group_directory};
-use crate::locks::lock;
 use crate::options::HostOptions;
 use crate::raft::{Vote, decode, encode};
 use crate::repair::log::was_in_damaged_log;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::RwLock;
 use std::time::Duration;
 
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_transport::{
     CallError, ConnectError, Connection, ExpectedPeer, Operation, Pool, Procedure, Purpose,
     StreamError, StreamReceiver, StreamSender,
@@ -16,7 +17,6 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 
 use crate::group::Leader;
-use crate::locks::{read, write};
 use crate::network::regions::GroupRegions;
 
 /// Why another node did not answer.
@@ -216,29 +216,29 @@ impl Links {
 
     /// Returns the region of a node that has called this one.
     pub(crate) fn region_of(&self, node: NodeId) -> Option<Region> {
-        let certified = read(&self.certified).get(&node).cloned();
+        let certified = read_lock(&self.certified).get(&node).cloned();
         certified.or_else(|| Some(self.peer(node)?.region))
     }
 
     pub(crate) fn set_peers(&self, peers: Vec<VaultNode>) {
         let peers = peers.into_iter().map(|peer| (peer.id, peer)).collect();
-        *write(&self.peers) = peers;
+        *write_lock(&self.peers) = peers;
     }
 
     /// Returns all known vault nodes, including this one.
     pub(crate) fn nodes(&self) -> BTreeSet<NodeId> {
-        read(&self.peers).keys().copied().collect()
+        read_lock(&self.peers).keys().copied().collect()
     }
 
     fn peer(&self, node: NodeId) -> Option<VaultNode> {
-        read(&self.peers).get(&node).cloned()
+        read_lock(&self.peers).get(&node).cloned()
     }
 
     /// Returns the id of the vault with this certificate identity. The role, name and region must
     /// all match the directory's entry.
     pub(crate) fn node_with_identity(&self, identity: &Identity) -> Option<NodeId> {
         let region = identity.region.as_ref()?;
-        let node = read(&self.peers)
+        let node = read_lock(&self.peers)
             .values()
             .find(|peer| {
                 identity.role == PeerRole::Vault
@@ -248,9 +248,11 @@ impl Links {
             .id;
 
         // The read lock must be released before the write lock is taken.
-        let known = read(&self.certified).get(&node).map(|own| own == region);
+        let known = read_lock(&self.certified)
+            .get(&node)
+            .map(|own| own == region);
         let is_same = known.unwrap_or_else(|| {
-            let mut certified = write(&self.certified);
+            let mut certified = write_lock(&self.certified);
             certified.entry(node).or_insert_with(|| region.clone()) == region
         });
         is_same.then_some(node)

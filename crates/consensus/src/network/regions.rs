@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::RwLock;
 
+use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_storage::Disk;
 use bailiwick_transport::Refusal;
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, Region};
@@ -22,7 +23,6 @@ use crate::error::{AdministerError, HostError};
 use crate::group::{GroupKind, GroupSpec, group_directory};
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::{read, write};
 use crate::network::ceiling::{Ceiling, load_jurisdiction, save_jurisdiction};
 use crate::network::wire::{refusal, refuse};
 use crate::raft::{decode, encode};
@@ -65,7 +65,7 @@ pub(crate) struct GroupRegions {
 impl GroupRegions {
     /// Returns whether a vault in this region may have the group.
     pub(crate) fn admits(&self, id: GroupId, region: &Region) -> bool {
-        let groups = read(&self.groups);
+        let groups = read_lock(&self.groups);
         let known = groups.get(&id);
         match known.and_then(|known| known.list.as_ref()) {
             Some(list) => list.regions.contains(region),
@@ -75,7 +75,7 @@ impl GroupRegions {
     }
 
     fn may_gain(&self, code: Option<Jurisdiction>, region: &Region) -> bool {
-        read(&self.ceiling)
+        read_lock(&self.ceiling)
             .as_ref()
             .is_none_or(|ceiling| ceiling.regions(code).any(|allowed| allowed == region))
     }
@@ -92,15 +92,15 @@ impl GroupRegions {
 
     /// Forgets a group that this node has deleted.
     pub(crate) fn forget(&self, id: GroupId) {
-        write(&self.groups).remove(&id);
+        write_lock(&self.groups).remove(&id);
     }
 
     fn list(&self, id: GroupId) -> Option<RegionList> {
-        read(&self.groups).get(&id)?.list.clone()
+        read_lock(&self.groups).get(&id)?.list.clone()
     }
 
     fn update<T>(&self, id: GroupId, change: impl FnOnce(&mut Known) -> T) -> T {
-        change(write(&self.groups).entry(id).or_default())
+        change(write_lock(&self.groups).entry(id).or_default())
     }
 }
 
@@ -110,9 +110,9 @@ impl Host {
     pub fn set_ceiling(&self, roster: BTreeMap<Jurisdiction, Vec<Region>>) {
         let regions = self.links().regions();
         let own = self.options().tls.identity().region;
-        *write(&regions.ceiling) = Some(Ceiling { roster, own });
+        *write_lock(&regions.ceiling) = Some(Ceiling { roster, own });
         // The rows may name a region that the earlier ceiling kept out.
-        for known in write(&regions.groups).values_mut() {
+        for known in write_lock(&regions.groups).values_mut() {
             known.read_at = None;
         }
     }
@@ -120,7 +120,7 @@ impl Host {
     /// Returns the regions that a jurisdiction's groups may gain, or `None` if this node has no
     /// ceiling.
     pub fn ceiling(&self, code: Jurisdiction) -> Option<Vec<Region>> {
-        let ceiling = read(&self.links().regions().ceiling);
+        let ceiling = read_lock(&self.links().regions().ceiling);
         Some(ceiling.as_ref()?.regions(Some(code)).cloned().collect())
     }
 
@@ -189,7 +189,7 @@ impl Host {
             }
             None => {
                 id == GroupId::DIRECTORY
-                    || (regions.list(id).is_none() && read(&regions.ceiling).is_none())
+                    || (regions.list(id).is_none() && read_lock(&regions.ceiling).is_none())
             }
         };
 
@@ -270,7 +270,7 @@ impl Host {
                 }
             });
 
-        let is_read = read(&regions.groups)
+        let is_read = read_lock(&regions.groups)
             .get(&group.id)
             .is_some_and(|it| it.read_at == applied);
         if !is_read
@@ -303,7 +303,7 @@ impl Host {
 
     async fn save_regions(&self, id: GroupId) {
         let regions = self.links().regions();
-        let unsaved = read(&regions.groups)
+        let unsaved = read_lock(&regions.groups)
             .get(&id)
             .filter(|known| known.is_unsaved)
             .and_then(|known| known.list.clone());

@@ -8,6 +8,7 @@ use std::io;
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use bailiwick_transport::{Operation, Refusal, StreamReceiver, StreamSender};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{NodeId, Timestamp};
@@ -22,7 +23,6 @@ use crate::consistency::replica_checks::EntryHandling;
 use crate::group::GroupKind;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::links::LinkError;
 use crate::network::wire::{

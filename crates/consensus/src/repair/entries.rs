@@ -13,6 +13,7 @@
 use std::collections::BTreeSet;
 use std::io;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{GroupLog, GroupState, LogEnd, LogRecord, RecordStore};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
@@ -24,7 +25,6 @@ use crate::consistency::exchange::DigestCall;
 use crate::error::HostError;
 use crate::group::{GroupSpec, group_directory};
 use crate::host::Host;
-use crate::locks::lock;
 use crate::membership::member_id::{self, MemberId};
 use crate::network::wire::Target;
 use crate::options::HostOptions;

@@ -3,13 +3,13 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::{GroupId, Timestamp};
 use openraft::async_runtime::WatchReceiver;
 
 use crate::consistency::replica_checks::EntryHandling;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::repair::tables::MendError;
 
 /// How long a replica may make no progress, or wait for its disk, before that is a fault.

@@ -11,6 +11,7 @@ use std::ops::Bound::{Excluded, Unbounded};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{
     FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, SnapshotReader,
 };
@@ -23,7 +24,6 @@ use tokio::time::Instant;
 use crate::consistency::replica_checks::EntryHandling;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::client::APPEND_STALL;
 use crate::network::wire::{refusal, refuse};

@@ -28,6 +28,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{GroupLog, LogEnd, Wal};
 use bailiwick_transport::{CallError, Operation, Refusal};
 use bailiwick_types::NodeId;
@@ -41,7 +42,6 @@ use tokio::time::{Instant, sleep};
 
 use crate::group::GroupKind;
 use crate::host::Host;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::links::{LinkError, Links};
 use crate::network::wire::{Presence, Target, refusal, refuse};

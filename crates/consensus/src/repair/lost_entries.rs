@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use bailiwick_transport::Refusal;
 use bailiwick_types::{NodeId, Timestamp};
 use futures::future::join_all;
@@ -24,7 +25,6 @@ use serde::{Deserialize, Serialize};
 use crate::consistency::agreement::Agreement;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::client::APPEND_STALL;
 use crate::network::server::stopped;

@@ -11,13 +11,13 @@ use std::io;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{DurableState, GroupLog, StoreView};
 use bailiwick_types::NodeId;
 use bailiwick_types::store::{StoreError, WriteStore};
 use tokio::time::Instant;
 
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::options::RaftTimings;
 use crate::raft::{Entry, LogId, entry};
 use crate::storage::group_machine::{AppliedState, GroupMachine, apply_entry};

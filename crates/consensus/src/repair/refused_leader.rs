@@ -8,13 +8,13 @@
 
 use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver;
 use tokio::time::Instant;
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::raft::Vote;
 use crate::repair::inquiry::NO_MEMBER;

@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use bailiwick_transport::CallError;
 use bailiwick_types::NodeId;
 
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::network::client::{APPEND_STALL, Network};
 use crate::network::links::LinkError;

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{RecordStore, Scrub, Wal};
 use bailiwick_transport::Refusal;
 use bailiwick_transport::ticks::until_tick;
@@ -18,7 +19,6 @@ use crate::consistency::comparison::Confirmation;
 use crate::consistency::exchange::DigestCall;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::network::wire::{refusal, refuse};
 use crate::options::HostOptions;
 use crate::raft::{decode, index_or_zero};

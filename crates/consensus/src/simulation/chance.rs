@@ -5,10 +5,9 @@ use std::ops::Range;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-
-use crate::locks::lock;
 
 /// A random number generator that is determined by the simulation's seed.
 pub(super) struct SeededRandom(Mutex<StdRng>);

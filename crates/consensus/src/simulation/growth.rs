@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::layout::Layout;
+use bailiwick_locks::lock;
 use bailiwick_shard::{CommandBody, Outcome, query};
 use bailiwick_storage::StoreView;
 use bailiwick_types::{KeyId, ShardId, SubjectPseudonym};
@@ -17,7 +18,6 @@ use tokio::time::sleep;
 use super::clients::carry_out;
 use super::records::{self, BEGINNING};
 use super::{Cluster, Group, POLL_INTERVAL, ms};
-use crate::locks::lock;
 
 /// The environment variable that switches growth on.
 pub(super) const GROWTH: &str = "BAILIWICK_GROWTH";

@@ -10,12 +10,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_storage::Layout;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{Digest, GroupId, ShardId, Timestamp};
 use tokio::sync::Notify;
 
-use crate::locks::lock;
 use crate::state_machine::{self, StateMachine, shard_layout};
 
 /// The table for the hash chain. Neither the state machines nor this crate use its number.

@@ -43,6 +43,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_shard::query;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{GroupId, NodeId, ShardId, Timestamp, VaultNode};
@@ -58,7 +59,6 @@ use self::node::{DiskLatency, End, Node};
 use self::records::BEGINNING;
 use self::scattered_damage::DamagedPlaces;
 use crate::group::{GroupKind, GroupSpec};
-use crate::locks::lock;
 use crate::options::{Clock, RaftTimings};
 
 /// How long faults are injected, in simulated time.

@@ -7,6 +7,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_transport::{
     CallError, ConnectError, Operation, Procedure, Purpose, StreamReceiver, StreamSender,
     open_in_memory,
@@ -19,7 +20,6 @@ use tokio::time::sleep;
 
 use super::chance::SeededRandom;
 use crate::host::Host;
-use crate::locks::lock;
 use crate::network::links::{LinkError, Route};
 
 /// The current delay, loss rate and partitions of the simulated network.

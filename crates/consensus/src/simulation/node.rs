@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{LogWriter, SimulatedDisk, Wal};
 use bailiwick_types::{NodeId, Timestamp};
 use tokio::sync::watch;
@@ -19,7 +20,6 @@ use super::{Cluster, damage};
 use crate::error::HostError;
 use crate::group::GroupKind;
 use crate::host::{Host, prepare_disk};
-use crate::locks::lock;
 use crate::network::links::Links;
 use crate::options::{Clock, HostOptions, RaftTimings};
 use crate::repair::log::open_log;

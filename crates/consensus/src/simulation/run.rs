@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
+use bailiwick_locks::lock;
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 
 use super::damage::{ALL_NODES, DAMAGE};
@@ -15,7 +16,6 @@ use super::faults::MOVES;
 use super::growth::GROWTH;
 use super::planted::{Fault, PLANTED};
 use super::{Counts, environment, live, trace};
-use crate::locks::lock;
 
 /// The environment variable with the seed that this process runs.
 const SEED: &str = "BAILIWICK_SEED";

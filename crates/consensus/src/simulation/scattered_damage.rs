@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use bailiwick_locks::lock;
 use bailiwick_shard::{Feature, query};
 use bailiwick_storage::{RecordStore, RecordStoreOptions, Scrub, SimulatedDisk, inspect_entries};
 use bailiwick_types::NodeId;
@@ -18,7 +19,6 @@ use super::clients::carry_out;
 use super::damage::{VICTIM, compare_reads, damage_file};
 use super::node::{End, Node};
 use super::{Cluster, Group, RECOVERY, faults, ms, records, trace};
-use crate::locks::lock;
 use crate::storage::group_machine::AppliedState;
 
 /// The store of the only group that has segment files.

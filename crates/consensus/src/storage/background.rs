@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::RecordStore;
 use tokio::time::Instant;
 
-use crate::locks::lock;
 use crate::storage::group_machine::run_blocking;
 
 /// The pause after the work has failed, for example because the disk is nearly full.

@@ -8,10 +8,10 @@
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::LogRecord;
 use openraft::async_runtime::WatchReceiver;
 
-use crate::locks::lock;
 use crate::raft::{Raft, index_or_zero};
 
 /// The size of the unapplied entries at which a replica waits before it accepts more.

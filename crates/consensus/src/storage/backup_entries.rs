@@ -11,6 +11,7 @@ use std::ops::Range;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{GroupLog, LogRecord};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
@@ -20,7 +21,6 @@ use openraft::{ChangeMembers, EmptyNode};
 use crate::error::with_causes;
 use crate::host::Host;
 use crate::hosted_group::HostedGroup;
-use crate::locks::lock;
 use crate::options::Fatal;
 use crate::raft::{LogId, decode, entry, log_id};
 use crate::repair::member_calls::MemberCall;

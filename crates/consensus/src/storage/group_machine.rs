@@ -12,6 +12,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Instant;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{
     Disk, FileEntry, FileList, GroupLog, RecordStore, RecordStoreOptions, SnapshotReader, StoreView,
 };
@@ -29,7 +30,6 @@ use tokio::sync::watch;
 
 use crate::consistency::replica_checks::{Checks, write_content};
 use crate::consistency::running_digest::{Hashing, RunningDigest};
-use crate::locks::lock;
 use crate::measure::Recorders;
 use crate::membership::member_id::MemberId;
 use crate::options::{Fatal, RaftTimings};

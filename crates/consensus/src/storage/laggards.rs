@@ -12,10 +12,9 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::NodeId;
 use tokio::time::Instant;
-
-use crate::locks::lock;
 
 /// A member counts as down when it has missed this many consecutive rounds of digest comparison.
 const SILENT_PERIODS: u32 = 12;

@@ -9,10 +9,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use tokio::time::sleep;
 
 use crate::host::Host;
-use crate::locks::lock;
 use crate::storage::group_machine::{GroupMachine, WeakMachine, run_blocking};
 
 /// The time over which a filter's lookups are counted while the filters exceed their budget.

@@ -11,9 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use tokio::time::Instant;
 
-use crate::locks::lock;
 use crate::membership::member_id::MemberId;
 use crate::storage::group_machine::GroupMachine;
 

@@ -10,11 +10,11 @@ use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 
 use aws_lc_rs::digest::{Context, Digest, SHA256};
+use bailiwick_locks::lock;
 use bailiwick_storage::{Disk, DiskFile, StoreView};
 use bytes::Bytes;
 
 use crate::consistency::replica_checks::write_content;
-use crate::locks::lock;
 
 /// Says whether the file is still needed.
 pub(super) type IsWanted = Box<dyn Fn() -> bool + Send + Sync>;

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
+use bailiwick_locks::lock;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
 use hyper::StatusCode;
 use serde::Deserialize;
@@ -189,7 +190,7 @@ impl TrustedPeople {
 
     fn read(&self) -> anyhow::Result<Arc<People>> {
         let text = self.source.read_for_access()?;
-        let mut parsed = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut parsed = lock(&self.parsed);
         if parsed.0 != text {
             let people: People = toml::from_str(&text)?;
             *parsed = (text, Arc::new(people));

@@ -8,10 +8,11 @@
 //! A record that cannot be read counts as missing, so the wait begins again.
 
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use anyhow::Context;
 use bailiwick_ceremony::{Bundle, Wait};
+use bailiwick_locks::lock;
 use bailiwick_types::Timestamp;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -70,7 +71,7 @@ impl MemberFolder {
             .iter()
             .filter_map(|wait| wait.alert(accepted))
             .collect();
-        let mut reported = ALERTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut reported = lock(&ALERTS);
         for line in lines.iter().filter(|line| !reported.contains(line)) {
             tracing::error!("{line}");
         }
@@ -80,10 +81,7 @@ impl MemberFolder {
 
 /// Returns a line for each recovery that this process waits for.
 pub(crate) fn alerts() -> Vec<String> {
-    ALERTS
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner)
-        .clone()
+    lock(&ALERTS).clone()
 }
 
 fn read_record<T: DeserializeOwned>(path: &Path) -> Option<T> {

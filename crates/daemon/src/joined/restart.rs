@@ -1,9 +1,10 @@
 //! Notices when a bundle changes a setting that a service reads only at its start.
 
 use std::path::Path;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock};
 
 use bailiwick_ceremony::Bundle;
+use bailiwick_locks::lock;
 use toml::Table;
 
 use super::{MemberFolder, read_document};
@@ -34,13 +35,13 @@ pub(crate) fn compare(member: &MemberFolder, bundle: &Bundle) {
         if let Some(line) = &warning {
             tracing::warn!("{line}");
         }
-        *WARNING.lock().unwrap_or_else(PoisonError::into_inner) = warning;
+        *lock(&WARNING) = warning;
     }
 }
 
 /// Returns the line for `status`, if this service needs a restart.
 pub(crate) fn warning() -> Option<String> {
-    let warning = WARNING.lock().unwrap_or_else(PoisonError::into_inner);
+    let warning = lock(&WARNING);
     warning.clone()
 }
 

@@ -8,9 +8,10 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
+use bailiwick_locks::lock;
 use bailiwick_types::Timestamp;
 use tokio::io::AsyncReadExt;
 use tokio::net::UnixStream;
@@ -95,7 +96,7 @@ impl ConsoleWatch {
     }
 
     fn lock(&self) -> MutexGuard<'_, ConsoleState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

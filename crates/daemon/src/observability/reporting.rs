@@ -4,7 +4,7 @@
 //! belong to another organisation.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
@@ -16,6 +16,7 @@ use bailiwick_calls::{Cluster, SendError, calls};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Role, ShardId};
 use futures::future::{BoxFuture, join_all};
@@ -68,7 +69,7 @@ impl TrustComparison {
     }
 
     fn lock_differing(&self) -> MutexGuard<'_, BTreeSet<Jurisdiction>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     fn update(&self, differing: BTreeSet<Jurisdiction>) {

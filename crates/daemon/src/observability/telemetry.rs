@@ -2,9 +2,10 @@
 //! span. Metrics are in `exposition`.
 
 use std::io::IsTerminal;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
+use bailiwick_locks::lock;
 use tracing::Dispatch;
 use tracing_subscriber::filter::ParseError;
 use tracing_subscriber::fmt::MakeWriter;
@@ -118,11 +119,7 @@ pub(crate) fn dropped_lines() -> u64 {
 /// Returns a line for the health report if log lines were dropped recently.
 pub(crate) fn log_fault() -> Option<String> {
     let dropped = dropped_lines();
-    let mut last = LOG
-        .get()?
-        .last_drop
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner);
+    let mut last = lock(&LOG.get()?.last_drop);
     if last.0 != dropped {
         *last = (dropped, Instant::now());
     }

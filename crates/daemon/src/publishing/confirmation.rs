@@ -8,10 +8,11 @@
 //! it use the rest of its time after a restart.
 
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use bailiwick_ceremony::Bundle;
+use bailiwick_locks::lock;
 use bailiwick_types::Timestamp;
 
 use crate::{clock, files};
@@ -83,11 +84,11 @@ impl Confirmation {
 }
 
 fn in_force() -> Option<Confirmation> {
-    *IN_FORCE.lock().unwrap_or_else(PoisonError::into_inner)
+    *lock(&IN_FORCE)
 }
 
 pub(crate) fn put_in_force(confirmation: Option<Confirmation>) {
-    *IN_FORCE.lock().unwrap_or_else(PoisonError::into_inner) = confirmation;
+    *lock(&IN_FORCE) = confirmation;
 }
 
 /// Returns whether this process must accept no decisions. It reads the clock at each call, so the

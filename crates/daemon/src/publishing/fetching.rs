@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_calls::Cluster;
 use bailiwick_ceremony::{Bundle, BundleManifest, SealedBundle};
+use bailiwick_locks::lock;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_transport::TlsIdentity;
 use tokio::task::spawn_blocking;
@@ -142,7 +143,7 @@ impl Fetcher {
                 tracing::error!("{line}");
             }
 
-            *FAULT.lock().unwrap_or_else(PoisonError::into_inner) = new_fault;
+            *lock(&FAULT) = new_fault;
             sleep(FETCH_PERIOD).await;
         }
     }
@@ -165,7 +166,7 @@ fn open(sealed: &SealedBundle, member: &MemberFolder) -> anyhow::Result<String> 
 
 /// Returns the reason that this service does not use a newer bundle that a vault offers.
 pub(crate) fn fault() -> Option<String> {
-    FAULT.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    lock(&FAULT).clone()
 }
 
 /// Returns the offers that are worth fetching, the best first. A new key's manifest cannot be

@@ -8,11 +8,12 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_calls::Cluster;
 use bailiwick_ceremony::{BundleManifest, BundleVersion, SealedBundle};
+use bailiwick_locks::lock;
 use bailiwick_types::{Digest, Identity, Name, PeerRole, Role, codec};
 use tokio::task::spawn_blocking;
 
@@ -233,8 +234,4 @@ fn file_name(committee: Role) -> String {
 
 fn refusal(reason: &str) -> UploadState {
     UploadState::Refused(reason.to_owned())
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -9,6 +9,7 @@ use anyhow::{Context, ensure};
 use bailiwick_case::Case;
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_service::backup_key::WriterKey;
 use bailiwick_types::{Digest, Timestamp};
 use serde::Serialize;
@@ -19,7 +20,6 @@ use super::{
 };
 use crate::config::DeskBackupSection;
 use crate::inbox::{ChangedIds, Inbox, OWN_ID};
-use crate::locks::lock;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long one update may take. The first of a day copies the whole inbox.

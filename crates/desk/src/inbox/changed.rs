@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::MutexGuard;
 
 use bailiwick_case::Cases;
+use bailiwick_locks::lock;
 use bailiwick_types::{Digest, RequestId};
 
 use super::Inbox;
-use crate::locks::lock;
 
 /// Cases and lone parts that have been saved or deleted.
 #[derive(Default)]

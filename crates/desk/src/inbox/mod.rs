@@ -38,11 +38,10 @@ use bailiwick_case::{Case, Cases, Change, EnteredOrder};
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
 use bailiwick_intake::superseded;
+use bailiwick_locks::lock;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
-
-use crate::locks::lock;
 
 pub(super) use changed::ChangedIds;
 pub(super) use effects::{not_saved, problem};

@@ -14,12 +14,12 @@ use bailiwick_casework::mail::messages::{FilingAction, SenderCheck};
 use bailiwick_casework::mail::service::{Incoming, thread_id};
 use bailiwick_casework::mail::{Delivery, ItemKind, MailItem, MailKind, SentMail, addresses};
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
 use super::{Mailroom, RecentAcknowledgement, State};
-use crate::locks::lock;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.

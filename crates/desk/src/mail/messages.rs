@@ -13,6 +13,7 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::superseded;
+use bailiwick_locks::lock;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 
@@ -21,7 +22,6 @@ use crate::Desk;
 use crate::access::{Reach, out_of_reach};
 use crate::arrivals::no_such_arrival;
 use crate::inbox::{Inbox, problem};
-use crate::locks::lock;
 use crate::order_case::covers;
 
 impl Inbox {

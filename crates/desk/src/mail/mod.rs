@@ -31,10 +31,10 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_casework::mail::service::Outgoing;
+use bailiwick_locks::lock;
 use bailiwick_types::{Digest, Timestamp};
 
 use super::inbox::Inbox;
-use crate::locks::lock;
 
 /// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
 /// waiting for up to a minute.

@@ -8,11 +8,11 @@ use bailiwick_case::Change;
 use bailiwick_case::correspondence::Dispatch;
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::service::{Outcome, Outgoing, Report};
+use bailiwick_locks::lock;
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Mailroom;
-use crate::locks::lock;
 use crate::texts::outgoing as text;
 
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);

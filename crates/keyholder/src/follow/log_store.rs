@@ -28,7 +28,7 @@ use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::{
@@ -37,6 +37,7 @@ use bailiwick_disclosure::{
 };
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::sha256;
+use bailiwick_locks::lock;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Digest, Jurisdiction, codec};
 
@@ -84,7 +85,7 @@ pub(crate) struct StepFiles(Mutex<BTreeMap<Jurisdiction, StepFile>>);
 
 impl StepFiles {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, StepFile>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

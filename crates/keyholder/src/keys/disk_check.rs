@@ -3,7 +3,7 @@
 //! leaves this module, in the approver's report to the vaults.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_daemon::clock;
@@ -12,6 +12,7 @@ use bailiwick_disclosure::{KeyLifecycle, LogFollower};
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::key_check::{CertificateKeys, Holding, KeyCheck};
+use bailiwick_locks::lock;
 use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, ShardId, Timestamp};
 use tokio::time::Instant;
 
@@ -57,7 +58,7 @@ struct CheckState {
 
 impl DiskCheck {
     fn lock(&self) -> MutexGuard<'_, CheckState> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     /// Sets the certificates and the log by which the next check goes.

@@ -10,10 +10,11 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_daemon::files;
 use bailiwick_envelope::hold::Capsule;
+use bailiwick_locks::lock;
 use bailiwick_threshold::HoldKey;
 use bailiwick_types::{Digest, HoldId, Jurisdiction, KeyId};
 
@@ -38,7 +39,7 @@ pub(crate) struct ListedCapsules(Mutex<CapsulePlaces>);
 
 impl ListedCapsules {
     fn lock(&self) -> MutexGuard<'_, CapsulePlaces> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

@@ -5,7 +5,7 @@
 //! For the rules on showing an order to others, see docs/reference/legal-process.md, "Reading an
 //! order".
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use anyhow::Context;
@@ -24,6 +24,7 @@ use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::order::{OrderDocument, SealedFile};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::retraction::RetractionState;
+use bailiwick_locks::lock;
 use bailiwick_policy::Evaluation;
 use bailiwick_policy::IntakeFindings;
 use bailiwick_threshold::open_file;
@@ -270,7 +271,7 @@ impl OrderEvaluator<'_> {
     }
 
     fn lock_earlier_requests(&self) -> MutexGuard<'_, EarlierRequests> {
-        self.earlier.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(self.earlier)
     }
 }
 

@@ -8,13 +8,14 @@ use std::fs::OpenOptions;
 use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use anyhow::Context;
 use bailiwick_daemon::{clock, files};
 use bailiwick_disclosure::accounting::{IssuedParts, Ledger};
 use bailiwick_disclosure::{MemberKeys, Seat};
 use bailiwick_envelope::Canonical;
+use bailiwick_locks::lock;
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::keys::keystore::KeystoreError;
@@ -96,12 +97,12 @@ impl LedgerFile {
 
     /// Returns whether the ledger records a release for this request.
     pub(crate) fn has_release(&self, request: RequestId) -> bool {
-        let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let written = lock(&self.written);
         written.ledger.has(request)
     }
 
     fn append(&self, request: RequestId, parts: u32, keys: &MemberKeys) -> io::Result<()> {
-        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut written = lock(&self.written);
         let next = written
             .ledger
             .next_entry(request, parts, keys, clock::now());

@@ -2,14 +2,13 @@
 //! those and no signature is wasted. This is only advice: the vaults and the approvers check each
 //! decision independently.
 
-use std::sync::PoisonError;
-
 use bailiwick_api::console::Possible;
 use bailiwick_calls::orders::read_request;
 use bailiwick_disclosure::checks::day_old_certificate;
 use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::case::{Awaited, CaseView, RequestView};
+use bailiwick_locks::lock;
 use bailiwick_types::{CertificateId, Jurisdiction, Name, RequestId, RequestState, Slot};
 
 use super::protocol::Fault;
@@ -109,10 +108,7 @@ impl ReviewService {
         id: CertificateId,
         key: &IdentityKey,
     ) -> bool {
-        let mut certified = self
-            .certified
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut certified = lock(&self.certified);
         if !certified.contains_key(&id)
             && let Ok(Some(certificate)) = self.approver.keystore.read_certificate(jurisdiction, id)
             && !certificate.body.is_lasting()

@@ -10,9 +10,10 @@ use std::fs::{self, File, Metadata};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_daemon::files;
+use bailiwick_locks::lock;
 use cryptoki::slot::TokenInfo;
 use cryptoki::types::AuthPin;
 use zeroize::Zeroizing;
@@ -27,7 +28,7 @@ const REFUSED: &str = "pin-refused";
 /// Returns the PIN files that were refused while this process ran. A full disk can keep no record.
 fn refused_in_this_process() -> MutexGuard<'static, BTreeSet<String>> {
     static STATES: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
-    STATES.lock().unwrap_or_else(PoisonError::into_inner)
+    lock(&STATES)
 }
 
 /// A PIN file that has been read, used to record whether the token accepted its PIN.

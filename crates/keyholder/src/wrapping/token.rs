@@ -10,8 +10,9 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error, RvError};
 use cryptoki::mechanism::Mechanism;
@@ -142,7 +143,7 @@ impl TokenKey {
         make: bool,
         data: &Path,
     ) -> Result<Zeroizing<Vec<u8>>, TokenError> {
-        let mut libraries = LIBRARIES.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut libraries = lock(&LIBRARIES);
         let library = match libraries.entry(self.module.clone()) {
             Entry::Occupied(loaded) => loaded.into_mut(),
             Entry::Vacant(place) => {

@@ -13,11 +13,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::{ALL_KEYS, StoreError, Table};
 
 use super::{Inner, RecordStore};
 use crate::damage::StoreFault;
-use crate::lock::lock_ignoring_poison;
 use crate::merge::Merge;
 use crate::runs::{self, Access, Run, RunWriter, Target, merging, purging};
 use crate::store_view::Base;
@@ -60,7 +60,7 @@ impl RecordStore {
     /// and the next call first turns to other tables.
     pub fn maintain(&self) -> Result<bool, StoreError> {
         let inner = &self.inner;
-        let mut failures = lock_ignoring_poison(&inner.maintaining);
+        let mut failures = lock(&inner.maintaining);
         if inner.folder.is_stopping.load(Ordering::SeqCst) {
             return Ok(false);
         }
@@ -113,7 +113,7 @@ impl RecordStore {
         // One table's failure must not keep the other tables' deleted rows on disk.
         let mut result = Ok(());
         for table in tables {
-            let mut failures = lock_ignoring_poison(&inner.maintaining);
+            let mut failures = lock(&inner.maintaining);
             match inner.purge_table(table) {
                 Ok(false) => continue,
                 Ok(true) => {}
@@ -125,7 +125,7 @@ impl RecordStore {
             let _ = inner.remove_unused_data();
         }
 
-        let _maintaining = lock_ignoring_poison(&inner.maintaining);
+        let _maintaining = lock(&inner.maintaining);
         let result = result.and(inner.remove_unused_data().map(drop));
 
         // Copying large tables along with the redb file would take too long, and too much space.
@@ -313,7 +313,7 @@ impl Inner {
     /// Puts a job's files into the catalogue, unless the table was dropped meanwhile.
     pub(super) fn commit_job(&self, job: PreparedJob) -> Result<(), StoreFault> {
         let table = job.table;
-        let _committing = lock_ignoring_poison(&self.committing);
+        let _committing = lock(&self.committing);
         let base = self.base();
         let current = base.catalogue.runs(table);
         let mut pairs = job.old.iter().zip(current);

@@ -10,11 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::{StoreError, Table};
 
 use super::RecordStore;
 use crate::damage::StoreFault;
-use crate::lock::lock_ignoring_poison;
 use crate::runs::salvaging::{LostPart, Remains, copy_remains, count_rows};
 use crate::runs::{Catalogue, Run, RunWriter, Segment, all_segments};
 use crate::store_view::{Base, StoreView};
@@ -188,8 +188,8 @@ impl RecordStore {
     ) -> Result<(), StoreFault> {
         let inner = &self.inner;
         let table = salvage.table;
-        let _maintaining = lock_ignoring_poison(&inner.maintaining);
-        let _committing = lock_ignoring_poison(&inner.committing);
+        let _maintaining = lock(&inner.maintaining);
+        let _committing = lock(&inner.committing);
 
         // Background work has stopped, so nothing else removes the files of a failed attempt.
         inner.check_writable()?;

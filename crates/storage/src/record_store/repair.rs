@@ -8,12 +8,12 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::StoreError;
 
 use super::{Inner, RecordStore, RecordStoreOptions, State};
 use crate::damage::{FirstDamage, StoreFault};
 use crate::disk::Disk;
-use crate::lock::lock_ignoring_poison;
 use crate::redb_backend::RedbFile;
 use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
 use crate::runs::{Catalogue, Folder};
@@ -115,7 +115,7 @@ impl Inner {
         let old = std::mem::replace(&mut state.base, base);
         publish(&mut state);
         drop(state);
-        lock_ignoring_poison(&self.replaced).push(Arc::clone(old.redb.database()));
+        lock(&self.replaced).push(Arc::clone(old.redb.database()));
         drop(old);
         self.close_replaced_files();
 

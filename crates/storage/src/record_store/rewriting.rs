@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::{ALL_KEYS, Table};
 
 use super::{Inner, UNFINISHED};
 use crate::damage::{FirstDamage, StoreFault};
-use crate::lock::lock_ignoring_poison;
 use crate::merge::{Merge, Source};
 use crate::redb_backend::RedbFile;
 use crate::redb_tables::{RedbSnapshot, RedbWriter, begin, store_error};
@@ -61,8 +61,8 @@ impl Inner {
     /// [`Inner::switch_to_copy`], even if it is an error.
     pub(super) fn copy_redb(&self) -> Result<RedbFile, StoreFault> {
         let old = {
-            let _committing = lock_ignoring_poison(&self.committing);
-            *lock_ignoring_poison(&self.changes) = Some(Changes::new());
+            let _committing = lock(&self.committing);
+            *lock(&self.changes) = Some(Changes::new());
             self.base().redb
         };
         let copy = self.create_unfinished(old.database().damage.clone())?;
@@ -82,10 +82,8 @@ impl Inner {
         &self,
         copy: Result<RedbFile, StoreFault>,
     ) -> Result<(), StoreFault> {
-        let committing = lock_ignoring_poison(&self.committing);
-        let changes = lock_ignoring_poison(&self.changes)
-            .take()
-            .unwrap_or_default();
+        let committing = lock(&self.committing);
+        let changes = lock(&self.changes).take().unwrap_or_default();
         let old = self.base();
         let disk = &self.folder.disk;
         let unfinished = self.unfinished_path();
@@ -106,7 +104,7 @@ impl Inner {
         // durable.
         let synced = self.folder.sync_names();
         self.is_broken.fetch_or(synced.is_err(), Ordering::SeqCst);
-        lock_ignoring_poison(&self.replaced).push(Arc::clone(old.redb.database()));
+        lock(&self.replaced).push(Arc::clone(old.redb.database()));
         drop((old, committing));
         self.close_replaced_files();
 

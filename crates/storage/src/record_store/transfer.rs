@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use bailiwick_locks::lock;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
 use serde::{Deserialize, Serialize};
 
 use super::{Inner, RecordStore, State};
 use crate::damage::StoreFault;
 use crate::disk::Disk;
-use crate::lock::lock_ignoring_poison;
 use crate::redb_tables::{OpenTable, RedbWriter};
 use crate::runs::{Catalogue, Description, Layout, RunWriter, Segment, check_file};
 use crate::store_view::{Base, SharedLayer, StoreView};
@@ -180,7 +180,7 @@ impl RecordStore {
         rows: impl FnOnce(&mut PutRow<'_>) -> Result<T, E>,
     ) -> Result<T, E> {
         let inner = &self.inner;
-        let _maintaining = lock_ignoring_poison(&inner.maintaining);
+        let _maintaining = lock(&inner.maintaining);
         if !inner.is_damaged() || inner.is_abandoned.load(Ordering::SeqCst) {
             inner.check_usable().map_err(StoreError::from)?;
         }
@@ -198,8 +198,8 @@ impl RecordStore {
             })
             .collect();
 
-        let _committing = lock_ignoring_poison(&inner.committing);
-        let _writing = lock_ignoring_poison(&inner.writing);
+        let _committing = lock(&inner.committing);
+        let _writing = lock(&inner.writing);
         let change =
             |redb: &mut RedbWriter<'_>, catalogue: &mut Catalogue| -> Result<T, CallerError<E>> {
                 let received = received?;

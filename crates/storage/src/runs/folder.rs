@@ -9,12 +9,12 @@ use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 
+use bailiwick_locks::lock;
 use rustix::process::{Resource, getrlimit};
 
 use super::segment::{OpenSegment, io_error};
 use crate::damage::StoreFault;
 use crate::disk::Disk;
-use crate::lock::lock_ignoring_poison;
 
 const SUFFIX: &str = ".rows";
 /// A store may keep one file open for this many bytes of its cache.
@@ -125,24 +125,24 @@ impl Folder {
 
     /// Claims a file that the catalogue lists.
     pub(super) fn claim(&self, number: u64) -> Arc<Claim> {
-        lock_ignoring_poison(&self.names).claim(number)
+        lock(&self.names).claim(number)
     }
 
     /// Claims a number for a new file.
     pub(super) fn claim_new(&self) -> Arc<Claim> {
-        let mut names = lock_ignoring_poison(&self.names);
+        let mut names = lock(&self.names);
         let number = names.last + 1;
         names.claim(number)
     }
 
     /// Returns the number of files that may exist, whether or not they are needed.
     pub(crate) fn file_count(&self) -> usize {
-        lock_ignoring_poison(&self.names).claims.len()
+        lock(&self.names).claims.len()
     }
 
     /// Returns the numbers of the files that have no claim. They will never have one again.
     pub(crate) fn unclaimed_numbers(&self) -> Vec<u64> {
-        let names = lock_ignoring_poison(&self.names);
+        let names = lock(&self.names);
         names
             .claims
             .iter()
@@ -167,7 +167,7 @@ impl Folder {
         }
 
         self.sync_names()?;
-        let mut names = lock_ignoring_poison(&self.names);
+        let mut names = lock(&self.names);
         for number in numbers {
             names.claims.remove(number);
         }
@@ -184,13 +184,13 @@ impl Folder {
 
     /// Counts a file that was just opened, and closes the earliest ones if there are too many.
     pub(super) fn note_opened(&self, slot: &Arc<Slot>, bytes: usize) {
-        let mut open = lock_ignoring_poison(&self.open);
+        let mut open = lock(&self.open);
         while (open.bytes + bytes > self.cache_bytes || open.slots.len() >= self.most_open)
             && let Some((earliest, freed)) = open.slots.pop_front()
         {
             open.bytes -= freed;
             if let Some(earliest) = earliest.upgrade() {
-                *lock_ignoring_poison(&earliest) = None;
+                *lock(&earliest) = None;
             }
         }
         open.bytes += bytes;

@@ -14,8 +14,9 @@
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, RwLock};
 
+use bailiwick_locks::{lock, read_lock, write_lock};
 use bailiwick_types::store::StoreError;
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +28,6 @@ use super::patch::{Patch, PatchedIndex};
 use crate::damage::{StoreFault, Suspicion, damaged, read_error, wrong_checksum};
 use crate::disk::{Disk, DiskFile};
 use crate::filter::{Filter, KeyHash};
-use crate::lock::lock_ignoring_poison;
 use crate::merge::{LookupResult, Source};
 
 const MAGIC: &[u8; 8] = b"BWKROWS\n";
@@ -189,7 +189,7 @@ impl Segment {
     }
 
     pub(super) fn open(&self) -> Result<Arc<OpenSegment>, StoreFault> {
-        if let Some(opened) = &*lock_ignoring_poison(&self.opened) {
+        if let Some(opened) = &*lock(&self.opened) {
             return Ok(Arc::clone(opened));
         }
         let opened = OpenSegment::new(&*self.folder.disk, self.path(), &self.description);
@@ -197,7 +197,7 @@ impl Segment {
             suspicion: self.suspicion.clone(),
             ..opened.map_err(|fault| self.suspicion.note(fault))?
         });
-        *lock_ignoring_poison(&self.opened) = Some(Arc::clone(&opened));
+        *lock(&self.opened) = Some(Arc::clone(&opened));
         self.folder
             .note_opened(&self.opened, opened.index.memory_bytes());
         Ok(opened)
@@ -256,7 +256,7 @@ impl Segment {
         };
 
         let earlier = self.lookups.fetch_add(lookups, Ordering::Relaxed);
-        if let Some(filter) = &*self.filter.read().unwrap_or_else(PoisonError::into_inner) {
+        if let Some(filter) = &*read_lock(&self.filter) {
             return Ok(Some(question(filter)));
         }
         if !self.is_filter_worthwhile(earlier.saturating_add(lookups)) {
@@ -276,7 +276,7 @@ impl Segment {
     }
 
     fn set_filter(&self, filter: Option<Filter>) {
-        *self.filter.write().unwrap_or_else(PoisonError::into_inner) = filter;
+        *write_lock(&self.filter) = filter;
     }
 
     /// Returns whether loading the filter is cheaper than reading a page for each of these lookups.
@@ -287,7 +287,7 @@ impl Segment {
 
     /// Returns the memory that the filter takes now.
     pub(crate) fn filter_bytes(&self) -> usize {
-        let filter = self.filter.read().unwrap_or_else(PoisonError::into_inner);
+        let filter = read_lock(&self.filter);
         let extent = self.description.filter.filter(|_| filter.is_some());
         extent.map_or(0, |extent| extent.length as usize)
     }

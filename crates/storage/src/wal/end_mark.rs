@@ -14,7 +14,9 @@
 //! ```
 
 use std::io;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
+
+use bailiwick_locks::lock;
 
 use super::error::WalError;
 use super::{Wal, WalOptions};
@@ -143,7 +145,7 @@ impl EndMark {
     }
 
     fn lock(&self) -> MutexGuard<'_, Mark> {
-        self.mark.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.mark)
     }
 
     /// Returns the end of the last synced batch.

@@ -10,6 +10,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::ThreadId;
 use std::time::Instant;
 
+use bailiwick_locks::lock;
 use bailiwick_types::GroupId;
 use bytes::Bytes;
 use tokio::sync::Notify;
@@ -219,7 +220,7 @@ impl SharedState {
     /// Locks the state, ignoring poisoning. Each change is a single step, so a panic cannot leave
     /// one half done.
     pub(super) fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 
     /// Applies `change` to the state and queues the records that it returns. If it fails, calls

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bailiwick_locks::lock;
 use bailiwick_types::{Identity, Name, PeerRole, Timestamp};
 use rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::{TlsIdentity, now};
-use crate::duplex::lock;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long before its end a certificate is reported. A backend that has not called for as long is

@@ -10,13 +10,13 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Arc;
 
+use bailiwick_locks::lock;
 use rustls::RootCertStore;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
 use rustls::server::WebPkiClientVerifier;
 
 use super::{Material, TlsConfigs, TlsIdentity, now, provider};
-use crate::duplex::lock;
 use crate::revocations::{Edition, List, RevocationList, is_authentic, newest_of_each, to_pem};
 
 /// The edition of the list in force for each trusted authority, by the authority's encoded name.

@@ -1,13 +1,14 @@
 //! Handles the declaration that a backend or an edge has been stolen.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration, TheftPreview};
+use bailiwick_locks::lock;
 use bailiwick_shard::{CommandBody, Feature, Proof, query};
 use bailiwick_types::{Name, ShardId};
 
@@ -24,7 +25,7 @@ pub(crate) struct KnownBackends(Mutex<BTreeSet<Name>>);
 
 impl KnownBackends {
     fn lock(&self) -> MutexGuard<'_, BTreeSet<Name>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

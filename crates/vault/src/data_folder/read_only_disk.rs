@@ -6,8 +6,9 @@ use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
+use bailiwick_locks::lock;
 use bailiwick_storage::{Disk, DiskFile};
 
 /// The size in bytes of the pages in which writes are kept in memory.
@@ -116,7 +117,7 @@ impl ReadOnlyFile {
 
 impl DiskFile for ReadOnlyFile {
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut written = lock(&self.written);
         for (number, inner, from, count) in Self::parts(offset, bytes.len()) {
             if !written.pages.contains_key(&number) {
                 let page = self.read_page(number, written.original)?;
@@ -131,7 +132,7 @@ impl DiskFile for ReadOnlyFile {
     }
 
     fn read_at(&self, offset: u64, bytes: &mut [u8]) -> io::Result<()> {
-        let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let written = lock(&self.written);
         if offset + bytes.len() as u64 > written.length {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
@@ -157,12 +158,12 @@ impl DiskFile for ReadOnlyFile {
     }
 
     fn length(&self) -> io::Result<u64> {
-        let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let written = lock(&self.written);
         Ok(written.length)
     }
 
     fn set_length(&self, length: u64) -> io::Result<()> {
-        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut written = lock(&self.written);
         if length < written.length {
             // Truncated bytes must read as zeros if the file grows again.
             let kept = length / PAGE_BYTES;

@@ -1,8 +1,0 @@
-//! Locks a mutex, even if a thread panicked while it held the lock.
-
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
-/// Locks `mutex`, and ignores whether it is poisoned.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
