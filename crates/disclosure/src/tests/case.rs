@@ -13,6 +13,7 @@ mod repetitions;
 mod seals;
 mod search;
 mod story;
+mod terms;
 mod unsigned_emergencies;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -605,6 +606,20 @@ fn a_leaf_from_a_clock_that_is_ahead_delays_no_release() {
     story.world.now = NOON;
     let seat = seat(Role::Workflow, 1);
     assert!(story.world.approvable(&case, seat).is_ok());
+}
+
+#[test]
+fn a_request_that_is_dated_far_ahead_counts_as_logged_now() {
+    let mut story = Story::new();
+    story.world.now = NOON.plus(5 * HOUR);
+    let filing = story.filing(1);
+    let case = story.submit_filing(filing);
+    story.world.now = NOON;
+    story.world.folded_checkpoint();
+
+    let history = story.world.follower.facts().request(case.request.id());
+    let logged = history.unwrap().logged().unwrap();
+    assert_eq!(logged.logged_at, NOON.plus(STAMP_LEAD));
 }
 
 /// Attack: an order without a period is entered for an earlier time, to get a number that the

@@ -276,6 +276,9 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let first = world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves[..2]));
         assert!(!follower.is_catching_up());
 
+        let own = follower.clone().with_member(keys.identity()).restarted();
+        assert_eq!(own, follower.restarted().with_member(keys.identity()));
+
         let restarted = follower.restarted();
         assert!(restarted.is_catching_up());
         let restarted = restarted.advance(&world.leaves[..2], &first, NOON).unwrap();
