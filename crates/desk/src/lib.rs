@@ -22,7 +22,7 @@
 //! shared    access entry_reply further_parts inbox_keys last_views others_requests own_register
 //!           repetitions voided
 //! store     inbox
-//! base      compat config locks texts
+//! base      compat config texts
 //! ```
 
 mod access;

@@ -1,6 +1,6 @@
-//! Takes a lock even if it is poisoned, so that one call's panic does not make all later calls fail.
+//! Takes a lock even if it is poisoned, so that one call's panic does not fail all later calls.
 //!
-//! Use these functions only for data that a panic cannot leave half changed.
+//! This crate is internal. Use its functions only for data that a panic cannot leave half changed.
 
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
