@@ -150,6 +150,21 @@ impl Failure {
                 FailureKind::Refused,
                 "ask for less, such as a shorter time with a later --from",
             ),
+            Refusal::Rejected {
+                code: RejectionCode::Frozen,
+                ..
+            } => (
+                FailureKind::Refused,
+                "run it again after an operator has ended the freeze with `bailiwick operator unfreeze`",
+            ),
+            Refusal::Rejected {
+                code: RejectionCode::RequestState,
+                ..
+            } => (
+                FailureKind::Refused,
+                "`bailiwick request show REQUEST` says what the request waits for. If it has ended \
+                 and was entered wrongly, send no letter about it, and enter the order again",
+            ),
             Refusal::Rejected { .. } => (
                 FailureKind::Refused,
                 "correct what the reason names; the same command would be refused again",
@@ -288,6 +303,18 @@ mod tests {
     fn a_failure_is_three_lines() {
         let failure = Failure::usage("no profile was given", "none was named", "give --profile");
         assert_eq!(failure.to_string().lines().count(), 3);
+    }
+
+    #[test]
+    fn a_refusal_that_no_correction_cures_has_its_own_remedy() {
+        for (code, advice) in [
+            (RejectionCode::Frozen, "operator unfreeze"),
+            (RejectionCode::RequestState, "enter the order again"),
+        ] {
+            let message = "refused".to_owned();
+            let failure = Failure::from_refusal("x", &Refusal::Rejected { code, message });
+            assert!(failure.remedy.contains(advice), "{failure}");
+        }
     }
 
     #[test]

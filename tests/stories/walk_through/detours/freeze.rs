@@ -11,7 +11,7 @@ use super::{EARLY, LATE, entered, field, signed, values};
 
 const NUMBER: &str = "+33612345643";
 
-/// The freeze meets a released request, one that lacks its last approval, a search and an import.
+/// The freeze meets a released request, one that lacks its last approval, two searches and an import.
 pub(super) async fn delays_every_answer(cluster: &Running) -> anyhow::Result<()> {
     let record = phone("frozen-3", "DE", NUMBER, &inside(window(), 5));
     cluster.put(vec![record]).await?;
@@ -47,6 +47,14 @@ pub(super) async fn delays_every_answer(cluster: &Running) -> anyhow::Result<()>
         ensure!(said.contains("try again after an operator"), "{said}");
     }
 
+    let by_number: Value = serde_json::from_str(&order("2026/434", "+33612345644")?)?;
+    let new_search = signed(cluster, "2026/434", &by_number).await?;
+    let said = new_search.fails(INTAKE, SEARCH).await?;
+    ensure!(
+        said.contains("after an operator has ended the freeze"),
+        "{said}"
+    );
+
     let at = inside(window(), 3);
     let table = format!("account,residence,address,port,seen_at\nfrozen-4,DE,{EARLY},4201,{at}\n");
     std::fs::write(search.folder().join("logins.csv"), table)?;
@@ -64,6 +72,7 @@ pub(super) async fn delays_every_answer(cluster: &Running) -> anyhow::Result<()>
         ensure!(values(case, "answer")? == [EARLY, LATE], "{line}");
     }
 
+    new_search.types(INTAKE, SEARCH).await?;
     let found = field(&search.types(RECIPIENT, find).await?, "phone")?;
     ensure!(found.contains("one account had this number"), "{found}");
     let imported = search.types(BACKEND, "record import logins.csv").await?;
