@@ -281,6 +281,14 @@ async fn undo_the_drain(cluster: &Running) -> anyhow::Result<()> {
 
 /// Drains vault-1 again. That cannot end until the others know the new address of vault-7.
 async fn drain_onto_a_moved_vault(cluster: &Running, seventh: &mut Joiner) -> anyhow::Result<()> {
+    // A learner that has just stopped still looks healthy, and could take over at once.
+    eventually("DE without a learner", PATIENCE, || async {
+        let peers = done(cluster, "operator raft list-peers --jurisdiction DE").await?;
+        let peers = peers.as_array().context("a list")?;
+        Ok(peers.iter().all(|peer| peer["node"] != 7).then_some(()))
+    })
+    .await?;
+
     seventh.kill();
     let drain = "operator drain vault-1 --yes";
     let briefly = format!("{drain} --wait-seconds 1");
