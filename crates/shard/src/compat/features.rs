@@ -343,4 +343,7 @@ features! {
     /// A caseworker or an intake service can state an order's withdrawal once its request is no
     /// longer open.
     LateWithdrawals = 22,
+    /// A number that arrives under one pseudonym leaves marks at the later events of another that
+    /// are retracted.
+    MarksOfRetractedEvents = 22,
 }

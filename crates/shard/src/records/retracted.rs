@@ -27,6 +27,17 @@ struct InEffect {
     has_accounts: bool,
 }
 
+impl InEffect {
+    fn has_subject(
+        &self,
+        store: &dyn ReadStore,
+        subject: &SubjectPseudonym,
+    ) -> Result<bool, StoreError> {
+        let key = account_key(&self.id, AccountHash::of(subject));
+        Ok(!self.has_accounts || store.get(RETRACTED, &key)?.is_some())
+    }
+}
+
 /// The retractions that are in effect in a group. By default there are none.
 #[derive(Default)]
 pub(crate) struct Retracted {
@@ -73,6 +84,27 @@ impl Retracted {
         })
     }
 
+    /// Works like [`Self::has_event`], but returns the ids of all retractions that cover the event.
+    pub(crate) fn covering_event(
+        &self,
+        store: &dyn ReadStore,
+        subject: &SubjectPseudonym,
+        kind: Category,
+        minute: Minute,
+        stored_at: Timestamp,
+    ) -> Result<Vec<Digest>, StoreError> {
+        let mut ids = Vec::new();
+        for known in &self.list {
+            if known.filter.has_label(kind, minute)
+                && known.filter.has_storage_time(stored_at)
+                && known.has_subject(store, subject)?
+            {
+                ids.push(known.id);
+            }
+        }
+        Ok(ids)
+    }
+
     /// Returns whether a retraction covers phone numbers of a subject, of any date, that were
     /// stored at `stored_at`.
     pub(crate) fn has_numbers_stored_at(
@@ -93,11 +125,8 @@ impl Retracted {
         fits: impl Fn(&RecordFilter) -> bool,
     ) -> Result<bool, StoreError> {
         for known in &self.list {
-            if fits(&known.filter) {
-                let key = account_key(&known.id, AccountHash::of(subject));
-                if !known.has_accounts || store.get(RETRACTED, &key)?.is_some() {
-                    return Ok(true);
-                }
+            if fits(&known.filter) && known.has_subject(store, subject)? {
+                return Ok(true);
             }
         }
         Ok(false)

@@ -5,7 +5,7 @@
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind, Successor, TraceKind, WaitingEnding};
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_envelope::retraction::RetractionAction;
+use bailiwick_envelope::retraction::{Retraction, RetractionAction};
 use bailiwick_envelope::theft::Sender;
 use bailiwick_shard::{CommandBody, Feature, Outcome, query};
 use bailiwick_types::{Minute, Role};
@@ -445,6 +445,115 @@ fn a_retracted_record_leaves_no_handover() {
         retractions::enter(&mut world, &retraction);
         retractions::act(&mut world, &retraction, RetractionAction::Agree, &Role::ALL);
         assert_eq!(traces(&world), expected, "{has_true_number}");
+    }
+}
+
+/// Sends events, and retracts them.
+fn send_and_retract(world: &mut World, events: &[(u32, Event)]) -> Retraction {
+    world.wait(60);
+    let sent_at = world.now;
+    for &(days, event) in events {
+        send(world, days, event);
+    }
+    world.wait(1);
+    retractions::retract(world, sent_at)
+}
+
+fn undo(world: &mut World, retraction: &Retraction) {
+    retractions::act(world, retraction, RetractionAction::Undo, &Role::ALL);
+}
+
+/// The trace of an event that may have ended the number of 30 days ago.
+fn possible_end(days: u32) -> (u8, Minute, TraceKind) {
+    let kind = TraceKind::EndingOfMinute(ago(30), Doubt::Unmatched);
+    (2, ago(days), kind)
+}
+
+#[test]
+fn a_number_that_arrives_during_a_retraction_has_a_possible_end_after_the_undoing() {
+    let any = EndingKind::AnyNumber;
+    let by_id = EndingKind::Record(id(time(20, 0)));
+    for (retracted, expected) in [
+        (&[(20, Confirm(2))][..], &[possible_end(20)][..]),
+        (&[(20, Confirm(2)), (10, Confirm(3))], &[possible_end(20)]),
+        (&[(20, Confirm(CONCEALED))], &[possible_end(20)]),
+        (&[(20, End(any))], &[possible_end(20)]),
+        (&[(20, OverBudget(any))], &[possible_end(20)]),
+        (&[(20, End(EndingKind::Number(tag(2))))], &[]),
+        (&[(20, Confirm(1))], &[]),
+        (&[(20, Confirm(1)), (10, Confirm(2))], &[possible_end(10)]),
+        (&[(20, Confirm(1)), (10, End(by_id))], &[possible_end(10)]),
+    ] {
+        let mut world = ready();
+        let retraction = send_and_retract(&mut world, retracted);
+        send(&mut world, 30, Confirm(1));
+        assert_eq!(traces(&world), [], "while retracted: {retracted:?}");
+
+        undo(&mut world, &retraction);
+        let mut found = traces(&world);
+        found.dedup();
+        assert_eq!(found, expected, "{retracted:?}");
+    }
+}
+
+#[test]
+fn a_number_that_went_on_under_a_retraction_can_be_ended_after_the_undoing() {
+    let mut world = ready();
+    let retraction = send_and_retract(&mut world, &[(20, Confirm(1))]);
+    send(&mut world, 30, Confirm(1));
+    undo(&mut world, &retraction);
+
+    send(&mut world, 10, End(EndingKind::Record(id(time(20, 0)))));
+    assert_eq!(traces(&world), [possible_end(10)]);
+}
+
+#[test]
+fn a_retracted_ending_that_names_the_late_record_is_its_possible_end_after_the_undoing() {
+    let mut world = ready();
+    send(&mut world, 5, End(EndingKind::Number(tag(2))));
+    let by_id = End(EndingKind::Record(id(time(30, 0))));
+    let retraction = send_and_retract(&mut world, &[(10, by_id)]);
+    send(&mut world, 30, Confirm(1));
+
+    undo(&mut world, &retraction);
+    assert_eq!(traces(&world), [possible_end(10)]);
+}
+
+#[test]
+fn a_retracted_ending_does_not_hide_the_mark_of_one_that_was_sent_again() {
+    let mut world = ready();
+    send_and_retract(&mut world, &[(20, End(EndingKind::Number(tag(1))))]);
+    send(&mut world, 20, OverBudget(EndingKind::AnyNumber));
+    send(&mut world, 10, Confirm(2));
+    send(&mut world, 30, Confirm(1));
+    assert_eq!(traces(&world), [possible_end(20)]);
+}
+
+#[test]
+fn an_undoing_brings_back_only_the_possible_ends_of_its_own_retraction() {
+    let mut world = ready();
+    send_and_retract(&mut world, &[(20, Confirm(2))]);
+    let second = send_and_retract(&mut world, &[(10, Confirm(3))]);
+    send(&mut world, 30, Confirm(1));
+
+    undo(&mut world, &second);
+    assert_eq!(traces(&world), [possible_end(10)]);
+}
+
+#[test]
+fn a_retracted_event_leaves_no_mark_if_it_is_not_the_next_or_the_group_is_older() {
+    for is_older in [false, true] {
+        let mut world = World::governed();
+        world.adopt_version(version_before(Feature::MarksOfRetractedEvents));
+        if !is_older {
+            world.adopt();
+            send(&mut world, 22, Confirm(3));
+        }
+        let retraction = send_and_retract(&mut world, &[(20, Confirm(2))]);
+        send(&mut world, 30, Confirm(1));
+
+        undo(&mut world, &retraction);
+        assert_eq!(traces(&world), [], "{is_older}");
     }
 }
 

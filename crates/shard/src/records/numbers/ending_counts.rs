@@ -34,7 +34,7 @@ fn is_counted(report: &Report) -> bool {
     report.can_be_retracted()
         && !matches!(
             report.cause,
-            Cause::EarlierRecord(..) | Cause::PassedOver(_)
+            Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::WentOn(..)
         )
 }
 

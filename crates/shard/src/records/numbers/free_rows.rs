@@ -52,7 +52,9 @@ pub(super) fn admit(
 
 fn is_free(row: &Report) -> bool {
     match row.cause {
-        Cause::Refused(_) | Cause::EarlierRecord(..) | Cause::PassedOver(_) => true,
+        Cause::Refused(_) | Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::WentOn(..) => {
+            true
+        }
         // A refused number that was over the daily budget has this form.
         Cause::Number(NumberTag::NONE) => !row.is_backends_ending(),
         _ => false,

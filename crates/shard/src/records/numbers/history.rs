@@ -311,7 +311,10 @@ impl History {
             | Cause::Refused(_)
             | Cause::DeletedRecord
             | Cause::KeptUntil(..) => (None, None),
-            Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::Overflow => return Ok(false),
+            Cause::EarlierRecord(..)
+            | Cause::PassedOver(_)
+            | Cause::WentOn(..)
+            | Cause::Overflow => return Ok(false),
         };
 
         // A lasting period can have a copy of the named record, which no tag ties to it.

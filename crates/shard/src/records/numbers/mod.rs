@@ -18,6 +18,7 @@ mod free_rows;
 mod history;
 mod next_event;
 pub(crate) mod reports;
+mod retracted_events;
 pub(crate) mod spans;
 pub(crate) mod traces;
 pub(crate) mod unconfirmed;

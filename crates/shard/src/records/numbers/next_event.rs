@@ -12,7 +12,7 @@ use bailiwick_types::store::StoreError;
 
 use super::history::History;
 use super::reports::{self, Cause, LAST_MINUTE};
-use super::{traces, unconfirmed};
+use super::{retracted_events, traces, unconfirmed};
 use crate::administration::thefts;
 use crate::compat::Feature;
 use crate::daily_budget::spend_budget;
@@ -114,6 +114,7 @@ pub(super) fn find(
     });
     let replied = next.map(|event| event.minute);
     traces::mark_passed_over(machine, confirmed, may_compare.then_some(tag), replied)?;
+    retracted_events::mark(machine, confirmed, tag, replied)?;
 
     Ok(next)
 }

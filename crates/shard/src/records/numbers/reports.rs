@@ -107,6 +107,9 @@ pub(super) enum Cause {
     /// jurisdiction kept until this minute. A number that was confirmed since may be another
     /// country's.
     KeptUntil(Minute, Option<NumberTag>),
+    /// The record of this time repeats the number with this tag, which another pseudonym confirmed
+    /// in this minute, but that pseudonym was not told. That ends nothing.
+    WentOn(Minute, NumberTag),
 }
 
 impl Cause {
@@ -127,6 +130,7 @@ impl Cause {
             Self::Record(_, None)
             | Self::EarlierRecord(..)
             | Self::PassedOver(_)
+            | Self::WentOn(..)
             | Self::Overflow => Some(false),
         }
     }
@@ -144,12 +148,18 @@ impl Cause {
             Self::PassedOver(minute) => [&[9][..], &minute.0.to_be_bytes()].concat(),
             Self::Overflow => vec![10],
             Self::KeptUntil(_, tag) => [&[11][..], &tag.unwrap_or_default().0].concat(),
+            Self::WentOn(minute, _) => [&[12][..], &minute.0.to_be_bytes()].concat(),
         }
     }
 }
 
 impl Report {
-    fn new(machine: &Machine<'_>, backend: Option<&Name>, at: EventTime, cause: Cause) -> Self {
+    pub(super) fn new(
+        machine: &Machine<'_>,
+        backend: Option<&Name>,
+        at: EventTime,
+        cause: Cause,
+    ) -> Self {
         Self {
             at,
             cause,
@@ -171,6 +181,7 @@ impl Report {
                 | Cause::EarlierRecord(..)
                 | Cause::DeletedRecord
                 | Cause::PassedOver(_)
+                | Cause::WentOn(..)
                 | Cause::Overflow
         );
         !is_derived && !self.is_copy

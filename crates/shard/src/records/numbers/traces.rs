@@ -68,6 +68,7 @@ pub(crate) fn of_subject(
                 match tag {
                     None => Some(TraceKind::EndingOfRecord(id, doubt)),
                     Some(tag) => handover_before(&history, &handovers, row, tag)
+                        .or_else(|| confirmed_unnoticed(&rows, row, tag))
                         .map(|minute| TraceKind::EndingOfMinute(minute, doubt)),
                 }
             }
@@ -124,6 +125,18 @@ fn handover_before(
     let last = history.tag_before(ending.at);
     let is_other = last.and_then(|last| last.is_same_number(tag)) == Some(false);
     (!is_back && !is_other).then_some(minute)
+}
+
+/// Returns the last minute in which another pseudonym confirmed the number with `tag`, without
+/// being told that it went on here before `ending`.
+fn confirmed_unnoticed(rows: &[Report], ending: &Report, tag: NumberTag) -> Option<Minute> {
+    rows.iter()
+        .filter(|row| row.at.minute <= ending.at.minute)
+        .filter_map(|row| match row.cause {
+            Cause::WentOn(confirmed, number) if number == tag => Some(confirmed),
+            _ => None,
+        })
+        .max()
 }
 
 /// Marks the first ending that may concern a number which another pseudonym has `confirmed`, if it
