@@ -242,8 +242,8 @@ fn reply(
         return Err(Failure::refused(
             "there is nothing to write to the authority",
             "the members refused the way the request was entered, not the order itself",
-            "`bailiwick request show` names the rule that failed. Enter the order again with that \
-             corrected",
+            "`bailiwick request show REQUEST` names the rule that failed. Enter the order again \
+             with that corrected",
         ));
     }
 

@@ -162,8 +162,9 @@ impl Failure {
                 ..
             } => (
                 FailureKind::Refused,
-                "`bailiwick request show REQUEST` says what the request waits for. If it has ended \
-                 and was entered wrongly, send no letter about it, and enter the order again",
+                "`bailiwick request show REQUEST` says what the request waits for. If it was \
+                 entered wrongly and has ended without a release, send no letter about it, and \
+                 enter the order again",
             ),
             Refusal::Rejected { .. } => (
                 FailureKind::Refused,

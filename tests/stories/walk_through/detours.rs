@@ -43,6 +43,7 @@ pub(super) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         decisions::the_queue_in_pages(cluster).boxed_local(),
         entering::a_pdf_is_typed_in(cluster).boxed_local(),
         entering::a_narrower_request(cluster).boxed_local(),
+        entering::again_after_a_wrong_denial(cluster).boxed_local(),
         entering::without_an_order(cluster).boxed_local(),
         entering::an_overbroad_order(cluster).boxed_local(),
         entering::no_last_address(cluster).boxed_local(),

@@ -43,7 +43,7 @@ pub async fn open(
                 ReceiptError::NoNotice(_) => Failure::refused(
                     format!("{} may not be published", which.1),
                     "the secrecy of its order has been extended".to_owned(),
-                    "run this again after the time that `bailiwick request show` gives",
+                    "run this again after the time that `bailiwick request show REQUEST` gives",
                 ),
                 _ => receipt_failure(&error),
             })?;

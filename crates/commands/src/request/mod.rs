@@ -275,7 +275,7 @@ async fn watch(
                 Some(state) => Err(Failure::refused(
                     format!("the request cannot become {} any more", state.as_str()),
                     format!("it has ended with the state {}", view.state.as_str()),
-                    "`bailiwick request show` says who decided what",
+                    "`bailiwick request show REQUEST` says who decided what",
                 )),
             };
         }

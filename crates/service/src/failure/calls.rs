@@ -248,8 +248,8 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
         } => Failure::refused(
             what,
             format!("the request has ended as {state}"),
-            "do not wait for records. `bailiwick request show` says why it ended, and what the \
-             authority is told",
+            "do not wait for records. `bailiwick request show REQUEST` says why it ended, and \
+             what the authority is told",
         ),
         DiscloseError::NotReleased {
             state: "approved" | "disclosed",
@@ -259,14 +259,16 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
             error.to_string(),
             format!(
                 "a release counts here only once both committees have cosigned the log. \
-                 `bailiwick request show` says who has released, and `bailiwick status` who is \
-                 running; run it again after that. {LOST_QUORUM}"
+                 `bailiwick request show REQUEST` says who has released, and `bailiwick status` \
+                 who is running; run it again after that. If another order in this case has been \
+                 withdrawn, recall this request and enter it again. {LOST_QUORUM}"
             ),
         ),
         DiscloseError::NotReleased { .. } => Failure::refused(
             what,
             error.to_string(),
-            "`bailiwick request show` says who has approved and released; run it again after that",
+            "`bailiwick request show REQUEST` says who has approved and released; run it again \
+             after that",
         ),
         other => verification_failure(what, other),
     }

@@ -114,6 +114,28 @@ pub(super) async fn a_narrower_request(cluster: &Running) -> anyhow::Result<()> 
     Ok(())
 }
 
+/// A request for too short a time has ended without records, so it can no longer be recalled.
+pub(super) async fn again_after_a_wrong_denial(cluster: &Running) -> anyhow::Result<()> {
+    store_logins(cluster, "too-short", "DE").await?;
+    let order = order_for_logins("2026/417", &["too-short"])?;
+    let case = signed(cluster, "2026/417", &order).await?;
+    let wrong = enter(&case, &format!("--from {}", inside(window(), 50))).await?;
+    let show = format!("request show {wrong}");
+    case.sees(INTAKE, &show, "state", "no-data").await?;
+
+    let recall = format!("request recall {wrong} --reason 'a wrong time'");
+    let said = case.fails(INTAKE, &recall).await?;
+    ensure!(advised_command(&said)?.replace("REQUEST", &wrong) == show);
+    ensure!(said.contains("enter the order again"), "{said}");
+
+    let request = enter(&case, "").await?;
+    approve(&case, &request).await?;
+    let open = format!("disclose open {request} --package answer");
+    case.types(RECIPIENT, &open).await?;
+    ensure!(values(&case, "answer")? == [EARLY, LATE]);
+    Ok(())
+}
+
 /// `request new` pins the policies and the document that it is given.
 pub(super) async fn without_an_order(cluster: &Running) -> anyhow::Result<()> {
     const SCAN: &str = "a scan";

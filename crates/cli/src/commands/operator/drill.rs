@@ -426,7 +426,7 @@ impl<'a> Drill<'a> {
                     return Err(Failure::refused(
                         "the drill's request failed",
                         format!("it is {}, {code}", state.as_str()),
-                        "`bailiwick request show` says who decided what",
+                        "`bailiwick request show REQUEST` says who decided what",
                     ));
                 }
                 RequestState::InReview => {
