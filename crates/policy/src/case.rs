@@ -185,6 +185,8 @@ pub enum WithdrawnOrder {
     Same,
     /// It has the same case, so it may be the present order with another scope.
     Similar,
+    /// It is similar, and was withdrawn after the present request had been entered.
+    SimilarAfterEntry,
     /// Nothing suggests that it is the present order.
     Other,
 }

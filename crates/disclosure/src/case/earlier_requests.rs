@@ -6,6 +6,7 @@
 //! vault may claim to have deleted a request only if that request ended long ago.
 
 mod repetition;
+mod withdrawals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,6 +23,7 @@ use bailiwick_types::{
     Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp,
 };
 
+use self::withdrawals::{is_withdrawn_since, withdrawn_after};
 use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
@@ -388,13 +390,14 @@ impl EarlierRequests {
             .len() as u32
     }
 
-    /// Returns the requests logged before `place` that the approver has not read, except those that
-    /// the vaults were allowed to delete.
+    /// Returns the requests logged before `place`, and the later ones whose order is withdrawn,
+    /// that the approver has not read. Those that the vaults were allowed to delete are left out.
     pub fn unread(&self, follower: &LogFollower, place: LeafPlace) -> Vec<RequestId> {
         let is_unread =
             |id: &RequestId| !self.requests.contains_key(id) && !self.forgotten.contains(id);
         requests_logged_before(follower, place)
             .map(|(id, _)| id)
+            .chain(withdrawn_after(follower, place))
             .filter(is_unread)
             .collect()
     }
@@ -460,8 +463,8 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects. Both count
-    /// once their order is withdrawn. A later request counts only if it has the very same order,
-    /// and is withdrawn.
+    /// once their order is withdrawn. A later request counts only if it is withdrawn, and may have
+    /// the same order.
     ///
     /// `order` is that of `request`. `law` is the issuing state's, if the approver has it.
     /// `lacks_validation` says whether `request` would repeat an earlier case although neither has
@@ -498,17 +501,10 @@ impl EarlierRequests {
                 .iter()
                 .any(|line| subjects.contains(&line.subject));
 
-            let is_its_search = searches.contains(&id);
-            let withdrawal = if has_same_withdrawn_order(follower, id, request.id()) {
+            let withdrawal = if searches.contains(&id) && are_all_searches_withdrawn {
                 Some(WithdrawnOrder::Same)
-            } else if !is_withdrawn_since(follower, id, issued_at) {
-                None
-            } else if is_its_search && are_all_searches_withdrawn {
-                Some(WithdrawnOrder::Same)
-            } else if earlier.may_be_of_case(request) {
-                Some(WithdrawnOrder::Similar)
             } else {
-                Some(WithdrawnOrder::Other)
+                earlier.withdrawal(follower, id, request, issued_at)
             };
 
             let may_be_withdrawn = withdrawal.is_some_and(|order| order != WithdrawnOrder::Other);
@@ -542,7 +538,15 @@ impl EarlierRequests {
 
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
-                let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
+                let may_ask_again = !released
+                    || may_be_corrected(follower, id, request.id(), law)
+                    || self.is_stopped_by_other_withdrawal(
+                        follower,
+                        id,
+                        request,
+                        issued_at,
+                        lacks_validation,
+                    );
                 let may_be_repeated =
                     self.may_be_repeated(follower, id, place, request, issued_at, lacks_validation);
                 related.push(EarlierFact {
@@ -558,19 +562,7 @@ impl EarlierRequests {
             }
         }
 
-        if is_withdrawn_with_later_request(follower, place, request.id()) {
-            related.push(EarlierFact {
-                authority: request.authority.clone(),
-                reference: request.reference.clone(),
-                scope: request.scope.clone(),
-                documents: request.documents,
-                answered: false,
-                is_for_last_address: false,
-                may_be_repeated: false,
-                withdrawal: Some(WithdrawnOrder::Same),
-            });
-        }
-
+        related.extend(self.later_withdrawals(follower, place, request, issued_at)?);
         Some(related)
     }
 
@@ -692,47 +684,6 @@ fn may_be_corrected(
     order.ticket.order != later_order.ticket.order
         && !is_overruled(case)
         && !may_lack_validation(case, recall, law)
-}
-
-/// Returns whether the withdrawal of a request's order was stated at or after `issued_at`. An order
-/// that was issued later is a new one, which the withdrawal cannot mean.
-///
-/// # Security
-/// The vaults have checked the statement's signer, but the approver does not. A withdrawal can only
-/// make it refuse, and must still count after its signer has left the trust file.
-fn is_withdrawn_since(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
-    let logged = follower
-        .facts()
-        .request(request)
-        .and_then(RequestHistory::logged);
-    let entered_at = logged.map_or(Timestamp(0), |logged| logged.logged_at);
-
-    // Only the first statement is logged, so a wrong clock must not date it before the entry.
-    let case = follower.order_history().case(request);
-    case.into_iter()
-        .flat_map(CaseHistory::statements)
-        .filter(|(statement, _)| statement.what == Stated::Withdrawn)
-        .any(|(statement, place)| issued_at <= statement.at.min(place.logged_at).max(entered_at))
-}
-
-/// Returns whether `other` has the very same order as `request`, and its withdrawal was stated. The
-/// order's date plays no part, because one that is dated ahead is still not a new order.
-fn has_same_withdrawn_order(follower: &LogFollower, other: RequestId, request: RequestId) -> bool {
-    has_same_order(follower, other, request) && is_withdrawn_since(follower, other, Timestamp(0))
-}
-
-/// Returns whether a request that was logged after `place` has the very same order as `request`,
-/// and that order's withdrawal was stated about it.
-fn is_withdrawn_with_later_request(
-    follower: &LogFollower,
-    place: LeafPlace,
-    request: RequestId,
-) -> bool {
-    follower.facts().requests().any(|(id, history)| {
-        let logged = history.logged();
-        logged.is_some_and(|logged| place.index < logged.index)
-            && has_same_withdrawn_order(follower, *id, request)
-    })
 }
 
 /// Returns whether an order was annulled or objected to.

@@ -74,7 +74,16 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     }
 
     // Only a person can tell a withdrawn order that was typed with a wider scope from one that
-    // replaces it.
+    // replaces it. Reviewers may have read an open request before that question arose.
+    if has_withdrawn(WithdrawnOrder::SimilarAfterEntry) {
+        let reason = Reason::WithdrawnAfterEntry;
+        // An earlier failure would send the request back to the authority, which is not at fault.
+        return if context.facts.stage == Stage::Release {
+            failed(Code::InsufficientInformation, reason, evidence)
+        } else {
+            needs_human(reason, evidence)
+        };
+    }
     if has_withdrawn(WithdrawnOrder::Similar) {
         return context.reviewed(Reason::OtherOrderWithdrawn, evidence);
     }

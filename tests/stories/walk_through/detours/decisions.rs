@@ -1,15 +1,17 @@
 //! Tests the rarer decisions and statements about a request, and the reviewers' queue.
 
 use anyhow::{Context, ensure};
-use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_devcluster::layout::{INTAKE, RECIPIENT};
 use bailiwick_devcluster::people::CALLBACK_CONTACT;
 use bailiwick_tests::{Running, inside, phone, window};
 use bailiwick_types::RequestState;
 use serde_json::json;
 
 use super::super::arrivals::emergency;
+use super::super::day::COURT_OFFICER;
 use super::{
-    Case, ENTERING, advised_command, enter, entered, field, order_for_logins, signed, store_logins,
+    Case, EARLY, ENTERING, LATE, advised_command, approve, enter, entered, field, order_for_logins,
+    signed, store_logins, values,
 };
 
 /// An objection takes the request to the rights panel, which can read its reason.
@@ -65,6 +67,48 @@ pub(super) async fn an_approval_is_taken_back(cluster: &Running) -> anyhow::Resu
 
     let after = case.types("anna", refuse).await?;
     ensure!(after["state"] == "escalated", "{after}");
+    Ok(())
+}
+
+/// A court withdraws one of two orders in a file, while the other is in review. That one is
+/// released only once it is entered again, so that all its reviewers see the withdrawal.
+pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::Result<()> {
+    store_logins(cluster, "still-wanted", "DE").await?;
+    store_logins(cluster, "unwanted", "DE").await?;
+    let order = order_for_logins("2026/407", &["still-wanted"])?;
+    let case = signed(cluster, "2026/407", &order).await?;
+    let first = enter(&case, "").await?;
+    let show = format!("request show {first}");
+    case.sees(INTAKE, &show, "state", "in-review").await?;
+
+    let decide = format!("review approve {first} --checklist answers.txt --yes");
+    for reviewer in ["anna", "ben", "dora"] {
+        case.types(reviewer, &decide).await?;
+    }
+
+    let other = order_for_logins("2026/407", &["unwanted"])?;
+    std::fs::write(case.folder().join("other.json"), other.to_string())?;
+    case.signs(COURT_OFFICER, "other").await?;
+    let line = format!("order enter other-signed.json {ENTERING}");
+    let withdrawn = field(&case.types(INTAKE, &line).await?, "request")?;
+    let state = format!("request state {withdrawn} withdrawn --yes");
+    case.types("anna", &state).await?;
+
+    case.types("emil", &decide).await?;
+    case.sees(INTAKE, &show, "state", "failed").await?;
+    let shown = case.types(INTAKE, &show).await?.to_string();
+    ensure!(
+        shown.contains("recall this request and enter it again"),
+        "{shown}"
+    );
+
+    let recall = format!("request recall {first} --reason 'to be entered again'");
+    case.types(INTAKE, &recall).await?;
+    let again = enter(&case, "").await?;
+    approve(&case, &again).await?;
+    let open = format!("disclose open {again} --package answer");
+    case.types(RECIPIENT, &open).await?;
+    ensure!(values(&case, "answer")? == [EARLY, LATE]);
     Ok(())
 }
 

@@ -320,6 +320,131 @@ fn a_withdrawal_about_a_later_request_stops_only_the_same_order() {
 }
 
 #[test]
+fn a_withdrawal_about_a_later_copy_stops_the_order_however_that_was_typed() {
+    for is_narrower in [false, true] {
+        let mut story = Story::new();
+        let first = enter(&mut story, 1);
+        let mut filing = story.filing(2);
+        filing.attachments = vec![Digest([2; 32])];
+        filing.request.scope[0].from.0 += u32::from(is_narrower);
+        let copy = story.submit_filing(filing);
+        log_withdrawal(&mut story, &copy);
+
+        if is_narrower {
+            let reason = Reason::WithdrawnAfterEntry;
+            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+            assert!(findings(&mut story, &first).contains(&question));
+        } else {
+            assert_eq!(refusal(&mut story, &first), Some(Reason::WithdrawnBefore));
+        }
+    }
+}
+
+/// Attack: a vault withholds the later request about which the withdrawal was stated.
+#[test]
+fn an_order_does_not_pass_while_a_later_withdrawn_request_is_unread() {
+    let mut story = Story::new();
+    let first = enter(&mut story, 1);
+    let copy = type_again(&mut story, 2, 1);
+    story.world.earlier = EarlierRequests::default();
+    assert_eq!(refusal(&mut story, &first), None);
+
+    log_withdrawal(&mut story, &copy);
+    let reason = refusal(&mut story, &first);
+    assert_eq!(reason, Some(Reason::EarlierNotLookedUp));
+
+    let follower = story.world.case_sources().follower;
+    let history = follower.facts().request(first.request.id()).unwrap();
+    let place = history.logged().unwrap();
+    let to_fetch = EarlierRequests::default().to_fetch(follower, place, &first.request);
+    assert_eq!(to_fetch, [copy.request.id()]);
+}
+
+/// Enters and answers the order for too short a time.
+fn enter_in_part(story: &mut Story) -> Case {
+    let mut filing = story.filing(1);
+    filing.request.scope[0].from.0 += 1;
+    enter_with_result(story, filing, true)
+}
+
+#[test]
+fn a_copy_is_not_released_if_its_reviewers_may_have_missed_the_withdrawal() {
+    for is_approved_first in [true, false] {
+        let mut story = Story::new();
+        let part = enter_in_part(&mut story);
+        let whole = type_again(&mut story, 2, 1);
+        if is_approved_first {
+            story.approve(&whole);
+            log_withdrawal(&mut story, &part);
+        } else {
+            log_withdrawal(&mut story, &part);
+            story.approve(&whole);
+        }
+
+        let refused = story.run_release_checks(&whole).unwrap_err().to_string();
+        assert!(refused.contains("withdrawn after the entry"), "{refused}");
+    }
+}
+
+#[test]
+fn an_order_that_another_withdrawal_has_stopped_can_be_entered_again() {
+    let duplicate = Some(Reason::AnsweredBefore);
+    for (steps, expected) in [
+        (&["withdrawal", "recall"][..], None),
+        (&["release", "withdrawal", "recall"], None),
+        (&["release", "withdrawal"], duplicate),
+        (&["release", "recall", "withdrawal"], duplicate),
+        (&["release", "delivery", "withdrawal", "recall"], duplicate),
+        (&["release", "withdrawal", "annulment", "recall"], duplicate),
+    ] {
+        let mut story = Story::new();
+        let part = enter_in_part(&mut story);
+        let enter_whole = |story: &mut Story, salt| {
+            let mut filing = story.filing(salt);
+            filing.attachments = vec![Digest([2; 32])];
+            story.submit_filing(filing)
+        };
+
+        let stopped = enter_whole(&mut story, 2);
+        for step in steps {
+            match *step {
+                "release" => log_release(&mut story, &stopped),
+                "delivery" => log_delivery(&mut story, &stopped),
+                "withdrawal" => log_withdrawal(&mut story, &part),
+                "annulment" => story.log_statement(&stopped, "anna", Stated::Annulled),
+                _ => log_recall(&mut story, &stopped),
+            }
+        }
+
+        let again = enter_whole(&mut story, 3);
+        assert_eq!(refusal(&mut story, &again), expected, "{steps:?}");
+        if expected.is_none() {
+            story.approve(&again);
+            story.run_release_checks(&again).unwrap();
+        }
+    }
+}
+
+fn log_delivery(story: &mut Story, case: &Case) {
+    story.world.log_leaf(LeafContent::Delivery {
+        request: case.request.id(),
+        count: case.selection.count,
+    });
+}
+
+#[test]
+fn a_withdrawal_in_another_case_leaves_approvals_in_force() {
+    let mut story = Story::new();
+    let other = story.other_case(2);
+    let other = story.submit_filing(other);
+    let case = enter(&mut story, 1);
+    story.approve(&case);
+
+    log_withdrawal(&mut story, &other);
+    story.run_release_checks(&case).unwrap();
+}
+
+#[test]
 fn a_withdrawal_about_another_request_outdates_a_finished_check() {
     let mut story = Story::new();
     let first = enter(&mut story, 1);
