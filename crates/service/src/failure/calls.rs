@@ -116,12 +116,12 @@ impl ToFailure for FindError {
             FindError::Call(call) => return call.to_failure(what),
             FindError::Unknown { .. } => (
                 FailureKind::Refused,
-                "give the id, at least its first 8 digits, or the case reference of the order; `bailiwick \
-                 request list` shows them",
+                "give the id, at least its first 8 digits, or the case reference of the order; \
+                 `bailiwick request list --jurisdiction CODE` shows them",
             ),
             FindError::Ambiguous { .. } => (
                 FailureKind::Refused,
-                "give more digits of the id, or --jurisdiction",
+                "give the id of one of these requests, with enough digits to tell it apart",
             ),
             FindError::Silent { .. } => (
                 FailureKind::Unreachable,
@@ -263,6 +263,14 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
                  who is running; run it again after that. If another order in this case has been \
                  withdrawn, recall this request and enter it again. {LOST_QUORUM}"
             ),
+        ),
+        DiscloseError::NotReleased {
+            state: "failed", ..
+        } => Failure::refused(
+            what,
+            error.to_string(),
+            "too many approvers refuse, so waiting does not help. `bailiwick request show REQUEST` \
+             gives their reasons: do what those say, and then run it again",
         ),
         DiscloseError::NotReleased { .. } => Failure::refused(
             what,

@@ -91,12 +91,25 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
     case.signs(COURT_OFFICER, "other").await?;
     let line = format!("order enter other-signed.json {ENTERING}");
     let withdrawn = field(&case.types(INTAKE, &line).await?, "request")?;
+    let said = case.fails(INTAKE, "request show 2026/407").await?;
+    ensure!(said.contains("the id of one of these requests"), "{said}");
+    ensure!(said.contains(&withdrawn[..8]), "{said}");
+
+    let said = case.fails(INTAKE, "request show 2026/4070").await?;
+    let list = advised_command(&said)?.replace("CODE", "DE");
+    let listed = case.types(INTAKE, &list).await?.to_string();
+    ensure!(listed.contains(&withdrawn[..8]), "{listed}");
+
     let state = format!("request state {withdrawn} withdrawn --yes");
     case.types("anna", &state).await?;
 
     case.types("emil", &decide).await?;
     case.sees(INTAKE, &show, "state", "failed").await?;
-    let shown = case.types(INTAKE, &show).await?.to_string();
+    let open = format!("disclose open {first} --package answer");
+    let said = case.fails(RECIPIENT, &open).await?;
+    ensure!(said.contains("waiting does not help"), "{said}");
+    let advised = advised_command(&said)?.replace("REQUEST", &first);
+    let shown = case.types(INTAKE, &advised).await?.to_string();
     ensure!(
         shown.contains("recall this request and enter it again"),
         "{shown}"
