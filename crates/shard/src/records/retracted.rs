@@ -84,27 +84,6 @@ impl Retracted {
         })
     }
 
-    /// Works like [`Self::has_event`], but returns the ids of all retractions that cover the event.
-    pub(crate) fn covering_event(
-        &self,
-        store: &dyn ReadStore,
-        subject: &SubjectPseudonym,
-        kind: Category,
-        minute: Minute,
-        stored_at: Timestamp,
-    ) -> Result<Vec<Digest>, StoreError> {
-        let mut ids = Vec::new();
-        for known in &self.list {
-            if known.filter.has_label(kind, minute)
-                && known.filter.has_storage_time(stored_at)
-                && known.has_subject(store, subject)?
-            {
-                ids.push(known.id);
-            }
-        }
-        Ok(ids)
-    }
-
     /// Returns whether a retraction covers phone numbers of a subject, of any date, that were
     /// stored at `stored_at`.
     pub(crate) fn has_numbers_stored_at(

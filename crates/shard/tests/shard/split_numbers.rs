@@ -10,6 +10,7 @@ use bailiwick_envelope::theft::Sender;
 use bailiwick_shard::{CommandBody, Feature, Outcome, query};
 use bailiwick_types::{Minute, Role};
 
+use crate::backups::restored;
 use crate::compat::version_before;
 use crate::number_order::{CONCEALED, event_time, id, report_all, store_for, tag, time};
 use crate::numbers::{ago, enter_scope, ready, window};
@@ -475,7 +476,10 @@ fn a_number_that_arrives_during_a_retraction_has_a_possible_end_after_the_undoin
     let by_id = EndingKind::Record(id(time(20, 0)));
     for (retracted, expected) in [
         (&[(20, Confirm(2))][..], &[possible_end(20)][..]),
-        (&[(20, Confirm(2)), (10, Confirm(3))], &[possible_end(20)]),
+        (
+            &[(20, Confirm(2)), (10, Confirm(3))],
+            &[possible_end(20), possible_end(10)],
+        ),
         (&[(20, Confirm(CONCEALED))], &[possible_end(20)]),
         (&[(20, End(any))], &[possible_end(20)]),
         (&[(20, OverBudget(any))], &[possible_end(20)]),
@@ -489,11 +493,60 @@ fn a_number_that_arrives_during_a_retraction_has_a_possible_end_after_the_undoin
         send(&mut world, 30, Confirm(1));
         assert_eq!(traces(&world), [], "while retracted: {retracted:?}");
 
+        world.store = restored(&world.store);
         undo(&mut world, &retraction);
         let mut found = traces(&world);
         found.dedup();
         assert_eq!(found, expected, "{retracted:?}");
     }
+}
+
+#[test]
+fn a_narrower_retraction_leaves_the_possible_ends_that_it_does_not_cover() {
+    let mut world = ready();
+    let events = [(20, Confirm(2)), (10, End(EndingKind::AnyNumber))];
+    let wide = send_and_retract(&mut world, &events);
+    send(&mut world, 30, Confirm(1));
+    undo(&mut world, &wide);
+
+    let mut narrower = retractions::since(wide.filter.stored_from, wide.filter.stored_until);
+    narrower.filter.to = ago(15);
+    retractions::enter(&mut world, &narrower);
+    retractions::act(&mut world, &narrower, RetractionAction::Agree, &Role::ALL);
+    assert_eq!(traces(&world), [possible_end(10)]);
+}
+
+#[test]
+fn retracted_events_within_one_minute_leave_a_possible_end_whichever_comes_first() {
+    for numbers in [[1, 2], [2, 1]] {
+        let mut world = ready();
+        world.wait(60);
+        let sent_at = world.now;
+        for (number, millis) in numbers.into_iter().zip([1000, 3000]) {
+            store_for(&mut world, 2, Some(number), time(20, millis));
+        }
+        world.wait(1);
+        let retraction = retractions::retract(&mut world, sent_at);
+        send(&mut world, 30, Confirm(1));
+
+        undo(&mut world, &retraction);
+        assert!(traces(&world).contains(&possible_end(20)), "{numbers:?}");
+    }
+}
+
+#[test]
+fn the_marks_of_a_final_retraction_never_show_and_do_not_spoil_a_backup() {
+    let mut world = ready();
+    let by_id = End(EndingKind::Record(id(time(20, 0))));
+    send_and_retract(
+        &mut world,
+        &[(20, Confirm(1)), (15, by_id), (10, Confirm(2))],
+    );
+    send(&mut world, 30, Confirm(1));
+
+    assert_eq!(retractions::delete_after(&mut world, 60), 2);
+    world.store = restored(&world.store);
+    assert_eq!(traces(&world), []);
 }
 
 #[test]

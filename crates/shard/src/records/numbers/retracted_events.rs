@@ -5,7 +5,7 @@
 //! for ever. A mark has the date and the time of arrival of its event. It is therefore retracted
 //! for exactly as long, and afterwards leaves a trace.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
 
 use bailiwick_envelope::ending::Ending;
 use bailiwick_envelope::numbers::NumberTag;
@@ -41,32 +41,28 @@ pub(super) fn mark(
     let mut marks = marks_of_endings(machine, confirmed, tag)?;
     marks.extend(marks_of_records(machine, confirmed, tag)?);
     marks.retain(|mark| replied.is_none_or(|replied| mark.at.minute < replied));
-    marks.sort_by_key(|mark| mark.at.minute);
+    // If there is no room for all marks, the note about that must have the latest lost one's time.
+    marks.sort_by_key(|mark| Reverse(mark.at.minute));
 
     let subject = &confirmed.subject;
     let retracted = Retracted::read(machine.reader())?;
-    let mut marked = BTreeSet::new();
+    // Each event needs its own mark, because a later retraction may cover only some of them.
     for mark in marks {
-        let retractions = retracted.covering_event(
-            machine.reader(),
-            subject,
-            Category::Phone,
-            mark.at.minute,
-            mark.stored_at,
-        )?;
-        if retractions.is_empty() {
+        let minute = mark.at.minute;
+        let store = machine.reader();
+        if !retracted.has_event(store, subject, Category::Phone, minute, mark.stored_at)? {
             continue;
         }
 
-        // Events under the same retractions come back together, so the first of a kind is enough.
-        let is_first = marked.insert((retractions, matches!(mark.cause, Cause::WentOn(..))));
-
         // An ending that was sent again can already have a mark that counts.
         let key = mark.key(subject);
-        let is_new = machine.reader().get(NUMBER_REPORTS, &key)?.is_none();
-        if is_first && is_new && free_rows::admit(machine, subject, &mark)? {
-            write(machine.store, NUMBER_REPORTS, &key, &mark)?;
+        if machine.reader().get(NUMBER_REPORTS, &key)?.is_some() {
+            continue;
         }
+        if !free_rows::admit(machine, subject, &mark)? {
+            break;
+        }
+        write(machine.store, NUMBER_REPORTS, &key, &mark)?;
     }
 
     Ok(())
