@@ -236,6 +236,11 @@ impl<'a> ApproverStream<'a> {
                 let event = self.intermediate(step).await?;
                 events.push(encode_message(&event)?);
                 self.sent.leaves = step;
+
+                // A new approver lacks the whole log, which must not pile up in memory.
+                if !self.send(std::mem::take(events)).await? {
+                    return Ok(());
+                }
             }
 
             events.push(self.round(number, size, note).await?);
