@@ -421,8 +421,12 @@ async fn check_batch(
         .and_then(|described| described.cluster)
         .map(|cluster| cluster.to_string());
 
-    let earlier = edge.config.earlier_custody.iter();
-    let earlier: BTreeSet<_> = earlier.map(|custody| custody.kept_in).collect();
+    let earlier: BTreeSet<_> = edge
+        .config
+        .earlier_custody
+        .iter()
+        .map(|custody| custody.kept_in)
+        .collect();
     reply.earlier_custodies = earlier.into_iter().collect();
 
     let times = edge.storing_times();

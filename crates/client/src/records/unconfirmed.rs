@@ -307,8 +307,7 @@ impl UnconfirmedBlocks {
 
     async fn settle(&self, question: VoterQuery) -> VoterAnswer {
         let sid = question.message.sid;
-        let number = question.message.block;
-        let number = number.unwrap_or_default();
+        let number = question.message.block.unwrap_or_default();
         let answer = self.ask(&question).await;
         match answer {
             VoterAnswer::Has => self.lock_pending().drop_confirmed(sid, number),

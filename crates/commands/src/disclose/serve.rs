@@ -314,8 +314,12 @@ async fn open(
         Ok(Some(beside))
     };
 
-    let certificate = asked.certificate.as_ref().map(hex::decode).transpose();
-    let certificate = certificate.for_file(Path::new("certificate"))?;
+    let certificate = asked
+        .certificate
+        .as_ref()
+        .map(hex::decode)
+        .transpose()
+        .for_file(Path::new("certificate"))?;
     let answer = AnswerOptions {
         encrypt_to: keep("certificate", certificate.as_deref())?,
         is_served: true,

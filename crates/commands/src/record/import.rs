@@ -586,8 +586,10 @@ fn check_text(checked: &Checked) -> String {
         .iter()
         .map(|shown| {
             if let Some((ending, custody)) = shown.ending.as_ref().zip(shown.checked.custody) {
-                let number = ending.number.as_ref();
-                let number = number.map_or_else(String::new, |number| format!(" {number}"));
+                let number = ending
+                    .number
+                    .as_ref()
+                    .map_or_else(String::new, |number| format!(" {number}"));
                 return format!(
                     "line {}: {}: number{number} ends at {}; in {custody}",
                     shown.line, ending.account, ending.ended_at

@@ -30,8 +30,7 @@ impl JurisdictionFollower {
         self.duties.forget_checks();
         let jurisdiction = self.member.shard.jurisdiction;
         let offered = evidence.offered.to_text();
-        let folded = evidence.folded.as_ref();
-        let folded = folded.map(|folded| folded.to_text());
+        let folded = evidence.folded.as_ref().map(|folded| folded.to_text());
         tracing::error!(shard = %self.member.shard, offered, folded, "alarm: this log is forked");
 
         let evidence = self.member.with_notes_of_others(evidence).await;
