@@ -134,6 +134,12 @@ pub fn content<'a>(
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
 
+    if view.is_some_and(|view| view.case.is_some()) && order.scope.is_none() && draft.is_denial() {
+        warnings.push(
+            "this letter speaks of the whole order. If the request asks for less, give the order with --order",
+        );
+    }
+
     let mut sentences: Vec<String> = request
         .other_users
         .iter()

@@ -164,6 +164,7 @@ fn describe_next_step(view: &RequestView) -> String {
     let Some(step) = next_step::next_step(view) else {
         return after_the_end(view);
     };
+
     let is_delivered = matches!(view.state, RequestState::Delivered | RequestState::Closed);
     let urgency = if step.is_emergency && !is_delivered {
         "EMERGENCY: "
@@ -174,7 +175,12 @@ fn describe_next_step(view: &RequestView) -> String {
         let left = time_left(due, bailiwick_client::now());
         format!(", by {due} ({left})")
     });
-    format!("{urgency}{}{}", step.awaited, due.unwrap_or_default())
+    let awaited = if view.state == RequestState::Failed {
+        "do what the members say who have not released it"
+    } else {
+        &step.awaited
+    };
+    format!("{urgency}{awaited}{}", due.unwrap_or_default())
 }
 
 /// Describes the remaining work for a request that has ended. The audit log does not record whether
@@ -211,6 +217,10 @@ fn after_the_end(view: &RequestView) -> String {
         ),
         Some(Stage::Uncompared) => format!(
             "a colleague must compare the order's targets with its original, before any letter: bailiwick request state {request} transcribed"
+        ),
+        // Only the order shows whether the request has asked for all of it.
+        Some(Stage::Denial) if view.case.is_some() => format!(
+            "write to the authority, unless that was done ({other_parts}): {letter} --order ORDER"
         ),
         _ => format!("write to the authority, unless that was done ({other_parts}): {letter}"),
     }
@@ -437,7 +447,7 @@ mod tests {
             case.statements.push(statement);
             after_the_end(&view)
         };
-        let letter = format!("bailiwick request letter {}", &id[..8]);
+        let letter = format!("bailiwick request letter {} --order ORDER", &id[..8]);
         assert!(advice_after(Stated::Transcribed).ends_with(&letter));
         assert!(advice_after(Stated::Withdrawn).starts_with("nothing"));
     }

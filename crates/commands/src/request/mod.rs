@@ -101,6 +101,9 @@ pub enum RequestVerb {
         until: Option<RequestState>,
     },
     /// Recall or withdraw a request. Nothing more is released for it.
+    ///
+    /// If the authority has withdrawn its order, use `request state REQUEST withdrawn` instead.
+    /// Only that keeps the order from being entered again.
     #[command(visible_alias = "withdraw")]
     Recall {
         /// The request's id, at least 8 digits of it, or the case reference of its order.

@@ -1,6 +1,6 @@
 //! Tests the rarer ways to enter an order, and the letters about orders that get no records.
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{INTAKE, RECIPIENT};
 use bailiwick_envelope::sha256;
 use bailiwick_tests::{Running, inside, window};
@@ -122,6 +122,23 @@ pub(super) async fn again_after_a_wrong_denial(cluster: &Running) -> anyhow::Res
     let wrong = enter(&case, &format!("--from {}", inside(window(), 50))).await?;
     let show = format!("request show {wrong}");
     case.sees(INTAKE, &show, "state", "no-data").await?;
+
+    // Only the order shows that the request has left out a part of it.
+    let next = field(&case.types(INTAKE, &show).await?, "next")?;
+    let (_, advised) = next.split_once(": bailiwick ").context(next.clone())?;
+    let letter = advised.replace("ORDER", "order-signed.json --language en");
+    let text = field(&case.types(INTAKE, &letter).await?, "letter")?;
+    ensure!(text.contains("for part of your order"), "{text}");
+    for (line, is_warned) in [
+        (letter.as_str(), false),
+        (&advised.replace("--order ORDER", ""), true),
+    ] {
+        let said = String::from_utf8(case.output(INTAKE, line).await?.stderr)?;
+        ensure!(
+            said.contains("speaks of the whole order") == is_warned,
+            "{said}"
+        );
+    }
 
     let recall = format!("request recall {wrong} --reason 'a wrong time'");
     let said = case.fails(INTAKE, &recall).await?;
