@@ -163,13 +163,21 @@ impl Evaluation {
             return Disposition::HoldForAuthority;
         }
 
-        let for_victim = Outcome::NeedsHuman {
-            reason: Reason::VictimForPanel,
-        };
-        let waived = || self.findings.iter().find(|(_, f)| f.outcome == for_victim);
+        // The other questions of these reasons' rules are for the reviewers.
+        let for_panel = [
+            Reason::VictimForPanel,
+            Reason::OtherOrderWithdrawn,
+            Reason::WithdrawnAfterEntry,
+        ]
+        .map(|reason| Outcome::NeedsHuman { reason });
+        let by_reason = self
+            .findings
+            .iter()
+            .find(|(_, finding)| for_panel.contains(&finding.outcome))
+            .map(|(rule, _)| rule);
 
         let escalating = RuleId::ESCALATING.iter().find(|rule| asks(rule));
-        match escalating.or_else(|| Some(waived()?.0)) {
+        match escalating.or(by_reason) {
             Some(rule) => Disposition::Escalate { rule: *rule },
             None => Disposition::Review,
         }

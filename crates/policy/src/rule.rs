@@ -85,7 +85,8 @@ rules! {
     /// No third country's law stands against it.
     R19 = 19,
     /// Not answered before: same authority, case and scope. Not withdrawn either: if a withdrawal
-    /// was a mistake, ask the authority for a new order with a later date.
+    /// was a mistake, ask the authority for a new order with a later date. If another order in the
+    /// case was withdrawn, the rights panel checks that this one still stands.
     R20 = 20,
     /// An emergency states a threat to life, was called back by another person, and is within the
     /// officer's cap.
@@ -130,7 +131,8 @@ impl RuleId {
     pub const ALWAYS: [Self; 2] = [Self::R01, Self::R18];
 
     /// The rules that go to the rights panel if they need a human decision. For other rules, the
-    /// reviewers decide, unless the rule needs the exception for an emergency about a victim.
+    /// reviewers decide, unless the rule needs the exception for an emergency about a victim, or
+    /// an order in the same case was withdrawn.
     pub const ESCALATING: [Self; 4] = [Self::R12, Self::R19, Self::R21, Self::R25];
 
     /// Returns the name in `findings.json` of the finding that this rule needs, if any. Only the

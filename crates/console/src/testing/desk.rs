@@ -499,6 +499,15 @@ fn unanswered() -> RequestDetail {
 fn escalated(desk: &Desk) -> RequestDetail {
     let selection = Selection::of(ESCALATED, []);
     let mut case = request().case.expect("it came with its order");
+    case.assessments.push(AssessmentDetail {
+        role: Role::Workflow,
+        slot: Slot::new(1).expect("a slot"),
+        disposition: "escalate".to_owned(),
+        rule: Some("R20".to_owned()),
+        demand: None,
+        code: None,
+    });
+
     let decisions = desk.decisions.lock().expect("unpoisoned");
     case.panel
         .extend(decisions.iter().map(|decided| PanelDetail {

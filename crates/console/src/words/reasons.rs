@@ -90,6 +90,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::AnsweredBefore => ANSWERED_BEFORE,
         Reason::WithdrawnBefore => WITHDRAWN_BEFORE,
         Reason::OtherOrderWithdrawn => OTHER_ORDER_WITHDRAWN,
+        Reason::WithdrawalCleared => WITHDRAWAL_CLEARED,
         Reason::WithdrawnAfterEntry => WITHDRAWN_AFTER_ENTRY,
         Reason::AskedElsewhere => ASKED_ELSEWHERE,
         Reason::LastAddressAskedBefore => LAST_ADDRESS_ASKED_BEFORE,

@@ -517,8 +517,12 @@ impl EarlierRequests {
             }
 
             let refused = history.is_some_and(|history| history.refusal().is_some());
+            // An objection can be to a part of an order, so a narrower request may be lawful.
+            let is_forbidden = is_objected_to_since(follower, id, issued_at)
+                && scope_size(&earlier.scope) <= scope_size(&request.scope);
             if !released
                 && !refused
+                && !is_forbidden
                 && withdrawal.is_none()
                 && replaces_earlier(follower, request, id, earlier)
             {
@@ -538,7 +542,7 @@ impl EarlierRequests {
 
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
-                let may_ask_again = !released
+                let may_ask_again = (!released && !is_forbidden)
                     || may_be_corrected(follower, id, request.id(), law)
                     || self.is_stopped_by_other_withdrawal(
                         follower,
@@ -691,6 +695,25 @@ fn is_overruled(case: &CaseHistory) -> bool {
     case.statements().iter().any(|(statement, _)| {
         matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
     })
+}
+
+/// Returns whether the enforcing authority has objected to a request at or after `issued_at`. An
+/// order that was issued later is a new one, which the objection cannot mean.
+fn is_objected_to_since(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
+    let case = follower.order_history().case(request);
+    case.into_iter()
+        .flat_map(CaseHistory::statements)
+        .any(|(statement, place)| {
+            statement.what == Stated::EnforcingObjected && issued_at <= place.logged_at
+        })
+}
+
+/// Adds up the minutes for which a scope asks, over all its subjects and kinds of record.
+fn scope_size(scope: &[ScopeLine]) -> u64 {
+    scope
+        .iter()
+        .map(|line| u64::from(line.to.0.saturating_sub(line.from.0)) * line.categories.len() as u64)
+        .sum()
 }
 
 /// Returns whether an order is an emergency whose `recall` came so late that its validation may

@@ -75,18 +75,27 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
 
     // Only a person can tell a withdrawn order that was typed with a wider scope from one that
     // replaces it. Reviewers may have read an open request before that question arose.
-    if has_withdrawn(WithdrawnOrder::SimilarAfterEntry) {
-        let reason = Reason::WithdrawnAfterEntry;
+    let is_after_entry = has_withdrawn(WithdrawnOrder::SimilarAfterEntry);
+    if is_after_entry && context.facts.stage == Stage::Release {
         // An earlier failure would send the request back to the authority, which is not at fault.
-        return if context.facts.stage == Stage::Release {
-            failed(Code::InsufficientInformation, reason, evidence)
+        return failed(
+            Code::InsufficientInformation,
+            Reason::WithdrawnAfterEntry,
+            evidence,
+        );
+    }
+
+    // A denial needs no reviewers unless the request has come before the rights panel.
+    if is_after_entry || has_withdrawn(WithdrawnOrder::Similar) {
+        return if context.panel_cleared() {
+            context.reviewed(Reason::WithdrawalCleared, evidence)
+        } else if is_after_entry {
+            needs_human(Reason::WithdrawnAfterEntry, evidence)
         } else {
-            needs_human(reason, evidence)
+            needs_human(Reason::OtherOrderWithdrawn, evidence)
         };
     }
-    if has_withdrawn(WithdrawnOrder::Similar) {
-        return context.reviewed(Reason::OtherOrderWithdrawn, evidence);
-    }
+
     if repeats(|previous| previous.may_be_repeated) {
         return context.reviewed(Reason::RepeatedAfterRetraction, evidence);
     }

@@ -71,7 +71,8 @@ pub(super) async fn an_approval_is_taken_back(cluster: &Running) -> anyhow::Resu
 }
 
 /// A court withdraws one of two orders in a file, while the other is in review. That one is
-/// released only once it is entered again, so that all its reviewers see the withdrawal.
+/// released only once it is entered again, and the rights panel has seen the withdrawal. Even a
+/// denial in that file waits for the panel.
 pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::Result<()> {
     store_logins(cluster, "still-wanted", "DE").await?;
     store_logins(cluster, "unwanted", "DE").await?;
@@ -91,6 +92,12 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
     case.signs(COURT_OFFICER, "other").await?;
     let line = format!("order enter other-signed.json {ENTERING}");
     let withdrawn = field(&case.types(INTAKE, &line).await?, "request")?;
+
+    let mistyped = order_for_logins("2026/407", &["unwnated"])?;
+    std::fs::write(case.folder().join("mistyped.json"), mistyped.to_string())?;
+    case.signs(COURT_OFFICER, "mistyped").await?;
+    let enter_mistyped = format!("order enter mistyped-signed.json {ENTERING}");
+
     let said = case.fails(INTAKE, "request show 2026/407").await?;
     ensure!(said.contains("the id of one of these requests"), "{said}");
     ensure!(said.contains(&withdrawn[..8]), "{said}");
@@ -114,14 +121,29 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
         shown.contains("recall this request and enter it again"),
         "{shown}"
     );
+    ensure!(shown.contains("do what the members say"), "{shown}");
 
     let recall = format!("request recall {first} --reason 'to be entered again'");
     case.types(INTAKE, &recall).await?;
-    let again = enter(&case, "").await?;
+    let again = enter(&case, "--generation 2").await?;
+    let show = format!("request show {again}");
+    case.sees(INTAKE, &show, "state", "escalated").await?;
+    for member in ["gina", "hugo"] {
+        let clear = format!("panel clear {again} --checklist answers.txt --yes");
+        case.types(member, &clear).await?;
+    }
     approve(&case, &again).await?;
     let open = format!("disclose open {again} --package answer");
     case.types(RECIPIENT, &open).await?;
     ensure!(values(&case, "answer")? == [EARLY, LATE]);
+
+    let request = field(&case.types(INTAKE, &enter_mistyped).await?, "request")?;
+    let show = format!("request show {request}");
+    case.sees(INTAKE, &show, "state", "escalated").await?;
+    let deny =
+        format!("request letter {request} --order mistyped-signed.json --code data_not_held");
+    let said = case.fails(INTAKE, &deny).await?;
+    ensure!(said.contains("cannot be written yet"), "{said}");
     Ok(())
 }
 

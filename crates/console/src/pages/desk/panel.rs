@@ -197,6 +197,7 @@ mod tests {
 
         let page = world.get(REQUEST, &ada).await;
         assert!(page.text.contains("ask a reviewer to show it to you"));
+        assert!(page.text.contains("has withdrawn one in the same case"));
         let is_asked = page.text.contains("Let the request go on</button>");
         assert!(
             is_asked && !page.text.contains("bailiwick panel"),

@@ -4,12 +4,13 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
+use bailiwick_api::desk::RequestDetail;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_intake::{Objection, assess, assess_order};
 use bailiwick_policy::emergency::allows_victim_exception;
 use bailiwick_policy::vocabulary::SubjectRole;
-use bailiwick_policy::{Order, OutcomeKind, Reason};
+use bailiwick_policy::{Order, OutcomeKind, Reason, RuleId};
 use bailiwick_types::{Jurisdiction, Name, RequestState};
 
 use super::draft::{DraftStatus, OrderDraft};
@@ -177,11 +178,37 @@ fn describe_objection(language: Language, objection: Objection) -> RuleObjection
     }
 }
 
+/// Returns the question for the rights panel, if another order in the case was withdrawn. Nothing in
+/// the order itself shows that.
+fn withdrawal_question(language: Language, request: &RequestDetail) -> Option<RuleObjection> {
+    let rule = RuleId::R20.as_str();
+    let mut assessments = request.case.iter().flat_map(|case| &case.assessments);
+    assessments
+        .find(|said| said.disposition == "escalate" && said.rule.as_deref() == Some(rule))?;
+
+    let (follows, colour) = rules::outcome(language, OutcomeKind::NeedsHuman.as_str());
+    Some(RuleObjection {
+        name: rule.to_owned(),
+        demand: rules::demand(language, rule, "").to_owned(),
+        reason: reasons::reason(language, Reason::OtherOrderWithdrawn),
+        follows,
+        colour,
+        refuses: false,
+        limit: None,
+        field: "",
+        advice: None,
+    })
+}
+
 /// Explains the rules under which the approvers refused or returned a request. They report only a
 /// rule's number, so the order is checked again, as of its entry. Returns nothing if the visitor
 /// has no access to the order or the policy.
 pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> {
     let request = &file.request;
+    if request.state == RequestState::Escalated {
+        return Vec::from_iter(withdrawal_question(visit.language, request));
+    }
+
     let has_failed = matches!(
         request.state,
         RequestState::Refused | RequestState::Incomplete

@@ -298,6 +298,50 @@ fn only_a_corrected_order_may_repeat_a_recalled_release() {
     }
 }
 
+#[test]
+fn an_order_that_was_objected_to_before_its_release_is_not_entered_again() {
+    let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
+    let review = AssessedDisposition::Review;
+    for (stated, change, expected) in [
+        (Stated::Notified, "none", review),
+        (Stated::EnforcingObjected, "none", duplicate),
+        (Stated::EnforcingObjected, "generation", duplicate),
+        (Stated::EnforcingObjected, "two windows", duplicate),
+        (Stated::EnforcingObjected, "narrower", review),
+        (Stated::EnforcingObjected, "new order", review),
+    ] {
+        let row = format!("{stated:?} {change}");
+        let mut story = Story::new();
+        let filing = story.filing(1);
+        let first = story.submit_filing(filing);
+        story.log_statement(&first, "otto", stated);
+        log_recall(&mut story, &first);
+
+        story.world.now = NOON.plus(2 * HOUR);
+        let mut filing = story.filing(2);
+        match change {
+            "generation" => filing.request.generation = 2,
+            "narrower" => filing.request.scope[0].from.0 += 1,
+            "two windows" => {
+                let scope = &mut filing.request.scope;
+                let mut later = scope[0].clone();
+                later.from.0 += 1;
+                scope[0].to = later.from;
+                scope.push(later);
+                scope.sort();
+            }
+            "new order" => {
+                filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
+                filing.signed_at = story.world.now;
+            }
+            _ => {}
+        }
+
+        let again = story.submit_filing(filing);
+        assert_eq!(story.assess(&again), expected, "{row}");
+    }
+}
+
 /// Attack: an emergency is recalled because no judge has validated it. A clerk types it again, so
 /// that its records open with a new deadline for the validation.
 #[test]

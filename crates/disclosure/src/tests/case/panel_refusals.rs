@@ -35,7 +35,7 @@ fn panel_refuses(story: &mut Story, case: &Case) {
     end_as_refused(story, case);
 }
 
-fn panel_clears(story: &mut Story, case: &Case) {
+pub(super) fn panel_clears(story: &mut Story, case: &Case) {
     story.log_panel_decision(case, "rita", 1, Decision::Approve);
     story.log_panel_decision(case, "rosa", 2, Decision::Approve);
 }

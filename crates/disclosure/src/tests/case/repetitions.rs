@@ -18,6 +18,7 @@ use super::super::retractions::agreed;
 use super::super::world::{Case, NOON, name, seat, signing_key};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
+use super::panel_refusals::panel_clears;
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, Story, register};
 use crate::case::CaseRefusal;
@@ -222,7 +223,7 @@ fn a_withdrawn_order_stays_refused_however_it_is_typed_and_whether_or_not_it_had
 }
 
 #[test]
-fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_reviewers() {
+fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_rights_panel() {
     for is_typed_again in [false, true] {
         let mut story = Story::new();
         let mut filing = story.filing(1);
@@ -235,6 +236,8 @@ fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_reviewe
             let reason = Reason::OtherOrderWithdrawn;
             let question = (RuleId::R20, Outcome::NeedsHuman { reason });
             assert!(findings(&mut story, &whole).contains(&question));
+            let to_panel = AssessedDisposition::Escalate { rule: 20 };
+            assert_eq!(story.assess(&whole), to_panel);
         } else {
             let whole = enter(&mut story, 2);
             assert_eq!(refusal(&mut story, &whole), Some(Reason::WithdrawnBefore));
@@ -387,6 +390,27 @@ fn a_copy_is_not_released_if_its_reviewers_may_have_missed_the_withdrawal() {
 }
 
 #[test]
+fn a_withdrawal_after_the_entry_calls_the_panel_too_and_reviewers_cannot_replace_it() {
+    for is_after_entry in [false, true] {
+        let mut story = Story::new();
+        let part = enter_in_part(&mut story);
+        if !is_after_entry {
+            log_withdrawal(&mut story, &part);
+        }
+        let whole = type_again(&mut story, 2, 1);
+        if is_after_entry {
+            log_withdrawal(&mut story, &part);
+        }
+
+        let to_panel = AssessedDisposition::Escalate { rule: 20 };
+        assert_eq!(story.assess(&whole), to_panel, "{is_after_entry}");
+        story.approve(&whole);
+        let refused = story.run_release_checks(&whole).unwrap_err().to_string();
+        assert!(refused.contains("R20"), "{refused}");
+    }
+}
+
+#[test]
 fn an_order_that_another_withdrawal_has_stopped_can_be_entered_again() {
     let duplicate = Some(Reason::AnsweredBefore);
     for (steps, expected) in [
@@ -419,6 +443,11 @@ fn an_order_that_another_withdrawal_has_stopped_can_be_entered_again() {
         let again = enter_whole(&mut story, 3);
         assert_eq!(refusal(&mut story, &again), expected, "{steps:?}");
         if expected.is_none() {
+            panel_clears(&mut story, &again);
+            let reason = Reason::WithdrawalCleared;
+            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+            assert!(findings(&mut story, &again).contains(&question));
+
             story.approve(&again);
             story.run_release_checks(&again).unwrap();
         }
