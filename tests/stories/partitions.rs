@@ -6,22 +6,28 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use anyhow::{Context, ensure};
+use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::auditor::read_log;
+use bailiwick_client::calls;
 use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::intake::Intake;
-use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT};
+use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT, name};
+use bailiwick_devcluster::policies::DRILLED;
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::evidence::PartPage;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::partition_of;
-use bailiwick_tests::joiner::{operate, operated, refused};
+use bailiwick_envelope::retraction::{RecordFilter, Retraction};
+use bailiwick_envelope::retraction_review::{Amount, Protection};
+use bailiwick_tests::joiner::{done_as, operate, operated, refused};
 use bailiwick_tests::lying_vault::{LyingVault, Tricks};
 use bailiwick_tests::{
-    PATIENCE, Running, ciphertexts, eventually, failed, inside, ip, partitioned_cluster, phone,
-    window,
+    PATIENCE, Running, Size, ciphertexts, cluster_with_partitions_in, eventually, failed, inside,
+    ip, partitioned_cluster, phone, window,
 };
+use bailiwick_threshold::pseudonym;
 use bailiwick_transport::Operation;
-use bailiwick_types::{Minute, Role, ShardId, codec};
+use bailiwick_types::{Digest, Minute, Role, ShardId, codec};
 
 const COUNT: u16 = 3;
 /// The number of subjects, which is enough for every partition to have some.
@@ -352,7 +358,7 @@ async fn the_log_commits_to_the_partitions(cluster: &Running) -> anyhow::Result<
     let roots = eventually("roots of both partitions", PATIENCE, || async {
         let log = read_log(&reach, &trust, home(), 0).await?;
         let mut count = None;
-        let mut last: BTreeMap<u16, (u64, bailiwick_types::Digest)> = BTreeMap::new();
+        let mut last: BTreeMap<u16, (u64, Digest)> = BTreeMap::new();
         for (_, leaf) in log.leaves {
             match leaf.content {
                 LeafContent::Partitions { count: said } => count = Some(said),
@@ -514,5 +520,87 @@ async fn a_revoked_edge_stores_nothing_anywhere(
 
     let why = refused(cluster, binary, &revoke).await?;
     ensure!(why.contains(EDGE), "{why}");
+    Ok(())
+}
+
+/// Places a hold on a German account, and has a reviewer agree to it.
+async fn hold(cluster: &Running, binary: &str, account: &str) -> anyhow::Result<()> {
+    let run = async |who, line: String| {
+        let line = format!("{line} --jurisdiction {DRILLED} --yes");
+        done_as(cluster, binary, who, &Vec::from_iter(line.split(' '))).await
+    };
+
+    let place = format!("hold place --subject {account} --case mod-4711 --basis terms");
+    let placed = run(INTAKE, place).await?;
+    let id = placed["hold"].as_str().context("the hold's id")?;
+    let agreed = run("anna", format!("hold agree {id}")).await?;
+    ensure!(agreed["state"] == "active", "{agreed}");
+    Ok(())
+}
+
+/// Returns what a reviewer's console is told about the protection of a retraction's records, once
+/// every partition has answered in time.
+async fn protection(cluster: &Running, shard: ShardId, id: Digest) -> anyhow::Result<Protection> {
+    let approver = cluster.as_peer(cluster.tls("workflow-1")?);
+    let message = (shard, id, None);
+    eventually("a review by every partition", PATIENCE, || async {
+        let review = approver
+            .send(shard, calls::REVIEW_RETRACTION, &message)
+            .await?;
+        Ok(review.protection.filter(|found| !found.is_incomplete))
+    })
+    .await
+}
+
+/// This story partitions Germany, because the French policy allows no holds.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_retraction_is_counted_and_compared_with_holds_in_every_partition() -> anyhow::Result<()>
+{
+    let binary = env!("CARGO_BIN_EXE_bailiwick-process");
+    let cluster = cluster_with_partitions_in(Size::Europe, binary, 1, COUNT, |_| Ok(())).await?;
+    let germany = ShardId::home(DRILLED.parse()?);
+    let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
+    let key = pseudonym_key(&profile, germany.jurisdiction).map_err(failed)?;
+    let account_in = |partition, skipped| {
+        (0..=u8::MAX)
+            .map(account)
+            .filter(|account| partition_of(&pseudonym(&key, account), COUNT) == partition)
+            .nth(skipped)
+            .context("too few accounts in a partition")
+    };
+
+    // The partitions get one, two and four records, so the sum shows which were counted.
+    let at = inside(window(), 2);
+    for partition in 0..COUNT {
+        let account = account_in(partition, 0)?;
+        let login = |number: u32| ip(&account, DRILLED, "192.0.2.7", 4000 + number, &at);
+        let logins = (0..1 << partition).map(login).collect();
+        cluster.put(logins).await?;
+    }
+
+    let now = bailiwick_client::now();
+    let filter = RecordFilter::new(window().from, now);
+    let reason = "wrong addresses".to_owned();
+    let retraction = Retraction::new(germany.jurisdiction, filter, reason, name(INTAKE), now);
+    let id = retraction.id();
+
+    let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    clerk
+        .send(germany, calls::ENTER_RETRACTION, &(germany, retraction))
+        .await?;
+    let review = clerk
+        .send(germany, calls::REVIEW_RETRACTION, &(germany, id, None))
+        .await?;
+    let records = review.size.map(|size| size.records);
+    ensure!(records == Some(Amount::Exactly(7)), "{review:?}");
+
+    // Only the last partition can tell that the first of these held accounts has no records.
+    for (account, is_protected) in [(account_in(2, 1)?, false), (account_in(2, 0)?, true)] {
+        hold(&cluster, binary, &account).await?;
+        let found = protection(&cluster, germany, id).await?;
+        ensure!(found.by_hold == is_protected, "{account}: {found:?}");
+        ensure!(!found.by_request, "{account}: {found:?}");
+    }
+
     Ok(())
 }

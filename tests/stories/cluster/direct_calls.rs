@@ -7,7 +7,7 @@ use anyhow::ensure;
 use bailiwick_api::account::DeleteAccount;
 use bailiwick_api::evidence::ConfirmSelection;
 use bailiwick_api::log::ReadLog;
-use bailiwick_api::numbers::EndNumbers;
+use bailiwick_api::numbers::{EndNumbers, FindNumbers};
 use bailiwick_client::{Cluster, calls};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT, name};
@@ -128,7 +128,7 @@ fn edge(cluster: &Running) -> anyhow::Result<Cluster> {
 }
 
 /// An earlier edge names only the minute of an ending, so it must not hear that a number has ended
-/// if the account has another from that minute.
+/// if the account has another from that minute. It first asks which accounts have a number.
 pub(super) async fn an_earlier_edge_ends_numbers(cluster: &Running) -> anyhow::Result<()> {
     let number =
         |account, number, minutes| phone(account, "FR", number, &inside(window(), minutes));
@@ -139,6 +139,13 @@ pub(super) async fn an_earlier_edge_ends_numbers(cluster: &Running) -> anyhow::R
             number("frida", "+33612345603", 10),
         ])
         .await?;
+
+    let subjects = vec![cluster.subject("erik")?, cluster.subject("stranger")?];
+    let question = FindNumbers::new(france(), subjects);
+    let found = edge(cluster)?
+        .send(france(), calls::FIND_NUMBERS, &question)
+        .await?;
+    ensure!(found == [true, false], "{found:?}");
 
     let minute = window().from.plus(Duration::from_secs(10 * 60)).minute();
     for (account, expected) in [

@@ -1,21 +1,26 @@
 //! Measures the effect of losing a leader: the time from SIGKILL until the edge acknowledges the
 //! next record, and from SIGSTOP until the other vaults have disclosed an order. Also checks what a
-//! suspended leader hands out when it resumes.
+//! suspended leader hands out when it resumes, and that a new leader brings an approver up to date.
 #![allow(clippy::print_stdout, reason = "the figures are for a reader")]
 
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;
+use bailiwick_api::approver::EVENT_LEAVES;
 use bailiwick_api::evidence::{Partials, ReadPartials};
 use bailiwick_client::intake::Intake;
 use bailiwick_devcluster::layout::{INTAKE, RECIPIENT};
 use bailiwick_devcluster::stage::home;
-use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
+use bailiwick_envelope::enrolment::Enrolment;
+use bailiwick_tests::{
+    PATIENCE, Running, cluster, eventually, failed, french_cluster, inside, ip, window,
+};
 use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Operation};
-use bailiwick_types::{RequestId, ShardId, codec};
+use bailiwick_types::{PeerRole, RequestId, Role, ShardId, Slot, codec};
+use futures::{StreamExt as _, TryStreamExt as _};
 
-use super::binary;
+use super::{binary, done};
 use crate::benchmark;
 
 /// The number of leaders to kill.
@@ -26,6 +31,8 @@ const GOAL: Duration = Duration::from_secs(1);
 /// election, four reviewers' calls that first wait for the old leader, and the approvers' timeouts.
 /// It is below the 30 seconds after which any silent connection is closed.
 const DISCLOSURE_GOAL: Duration = Duration::from_secs(25);
+/// The number of look-ups that are made concurrently.
+const AT_ONCE: usize = 64;
 
 /// Stores one record, trying again until it is acknowledged.
 async fn acknowledged(cluster: &Running, port: u32) -> anyhow::Result<()> {
@@ -182,5 +189,74 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 
+    Ok(())
+}
+
+/// Enrols an intake service, and has it look up enough accounts to fill one of an approver's events
+/// with leaves. One service's daily budget is too small for two events.
+async fn fill_an_event(cluster: &Running, service: &str) -> anyhow::Result<()> {
+    let (tls, _) = cluster.stranger(PeerRole::Intake, service)?;
+    let name = service.parse()?;
+    let operator = cluster.stage.operator().map_err(failed)?;
+    operator.enrol(home(), Enrolment::Intake { name }).await?;
+
+    let intake = &Intake::new(cluster.as_peer(tls));
+    let subject = cluster.subject("looked-up")?;
+    let minutes = (window().from.minute(), window().to.minute());
+
+    // A repeated look-up gets no leaf of its own, so each names another case.
+    let look_up = |number| async move {
+        let case = format!("case-{number}");
+        eventually("a logged look-up", PATIENCE, || async {
+            let listed = intake.look_up(home(), subject, minutes, 1, Some(&case));
+            Ok(Some(listed.await.map(drop)?))
+        })
+        .await
+    };
+    futures::stream::iter(0..EVENT_LEAVES)
+        .map(look_up)
+        .buffer_unordered(AT_ONCE)
+        .try_collect()
+        .await
+}
+
+/// An approver misses more leaves than two events can hold, and the leader that logged them steps
+/// down. The next leader must bring it up to date in steps, because a quorum needs it.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_leader_sends_an_approver_thousands_of_missed_leaves() -> anyhow::Result<()> {
+    let mut cluster = french_cluster(binary()).await?;
+    let record = ip("awaited", "FR", "192.0.2.7", 4000, &inside(window(), 5));
+    cluster.put(vec![record]).await?;
+
+    cluster.stage.stop("workflow-3").map_err(failed)?;
+    for service in ["busy-1", "busy-2"] {
+        fill_an_event(&cluster, service).await?;
+    }
+
+    let before = cluster.stage.leader().await.map_err(failed)?;
+    eventually("another leader", PATIENCE, || async {
+        let handed = done(&cluster, "operator step-down --jurisdiction FR").await?;
+        Ok((handed["leader"] != before.as_str()).then_some(()))
+    })
+    .await?;
+
+    // Without workflow-2, nothing is cosigned or released until workflow-3 has the whole log.
+    cluster.stage.stop("workflow-2").map_err(failed)?;
+    cluster.stage.start_one("workflow-3").map_err(failed)?;
+    cluster.ready("workflow-3").await?;
+
+    let request = cluster.request("awaited", "case-1").await?.id;
+    let people = ["anna", "chloe", "dora", "emil"];
+    cluster.approve(request, &people).await?;
+    let values = cluster.values(request).await?;
+    ensure!(values == ["192.0.2.7"], "{values:?}");
+
+    let returned = (Role::Workflow, Slot::new(3)?);
+    let releases = cluster.view(request).await?.releases;
+    let (.., leaf) = releases
+        .iter()
+        .find(|(role, slot, _)| (*role, *slot) == returned)
+        .with_context(|| format!("no release of workflow-3 in {releases:?}"))?;
+    ensure!(*leaf > 2 * EVENT_LEAVES as u64, "only {leaf} leaves");
     Ok(())
 }

@@ -18,7 +18,7 @@ use bailiwick_devcluster::stage::home;
 use bailiwick_tests::http::get;
 use bailiwick_tests::joiner::{Joiner, operated, refused};
 use bailiwick_tests::{
-    Running, cluster, eventually, failed, inside, ip, prepared_cluster, rewrite, window,
+    Running, cluster, eventually, failed, files, inside, ip, prepared_cluster, rewrite, window,
 };
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -305,6 +305,40 @@ async fn drain_onto_a_moved_vault(cluster: &Running, seventh: &mut Joiner) -> an
     votes(cluster, "DE", &[2, 3, 7]).await
 }
 
+/// Restarts a vault whose disk is whole, except that nothing is left of its id. The vault cannot
+/// show that this is the disk with its votes, so it must end and say why.
+async fn a_damaged_disk_id_stops(vault: &mut Joiner) -> anyhow::Result<()> {
+    vault.kill();
+    std::fs::write(vault.data().join("disk.id"), [0; 65])?;
+    vault.start()?;
+
+    let log = vault.ends(PATIENCE).await?;
+    ensure!(log.contains("stopping this node"), "{log}");
+    ensure!(
+        log.contains("disk.id is damaged: replace this node"),
+        "{log}"
+    );
+    Ok(())
+}
+
+/// Saves a snapshot of FR, and returns its path. From its next start, vault-3 treats that folder as
+/// its own, and files in it expire after a second.
+async fn leave_a_snapshot_to_the_third_vault(cluster: &Running) -> anyhow::Result<PathBuf> {
+    let folder = cluster.root().join("scheduled");
+    let out = folder.display().to_string();
+    let save = ["operator", "snapshot", "save", "--jurisdiction", "FR"];
+    operated(cluster, binary(), &[&save[..], &["--out", &out]].concat()).await?;
+
+    rewrite(&cluster.root().join("vault-3/vault-3.toml"), |config| {
+        let section: toml::Table =
+            "folder = '../scheduled'\nevery_seconds = 1\nkeep = 1".parse()?;
+        config.insert("snapshots".into(), section.into());
+        Ok(())
+    })?;
+
+    files(&folder)?.pop().context("a snapshot")
+}
+
 /// Waits until the autopilot shows vault-3 in this state, and as healthy or not.
 async fn third_vault_is(cluster: &Running, state: &str, is_healthy: bool) -> anyhow::Result<()> {
     eventually("the state of vault-3", PATIENCE, || async {
@@ -383,8 +417,8 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     // directory places none there.
     for group in std::fs::read_dir(cluster.root().join("vault-1/data/groups"))? {
         let group = group?;
-        let files = std::fs::read_dir(group.path())?.count();
-        ensure!(group.file_name() == "0" || files == 0, "{group:?}");
+        let left = std::fs::read_dir(group.path())?.count();
+        ensure!(group.file_name() == "0" || left == 0, "{group:?}");
     }
 
     inflow.goes_on("after a node drained").await?;
@@ -406,9 +440,10 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
 
     inflow.goes_on("after the leader stepped down").await?;
 
+    a_damaged_disk_id_stops(&mut seventh).await?;
+
     // A vault's disk is wiped. It is refused under its old id, and replaced on the same machine
     // under a new one.
-    seventh.kill();
     std::fs::remove_dir_all(seventh.data())?;
     seventh.start()?;
 
@@ -456,6 +491,7 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     operated(&cluster, binary(), &join).await?;
     seventh.start()?;
     seventh.ready().await?;
+    let snapshot = leave_a_snapshot_to_the_third_vault(&cluster).await?;
 
     let inflow = Inflow::begin(&cluster)?;
     inflow.goes_on("at first").await?;
@@ -539,6 +575,10 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     votes(&cluster, "FR", &[1, 2, 7]).await?;
     inflow.goes_on("after it came back").await?;
     inflow.end(&cluster).await?;
+
+    // The vault deletes even its last snapshot of FR, because that group runs on other vaults.
+    let is_deleted = || async { Ok((!snapshot.exists()).then_some(())) };
+    eventually("the expired snapshot to be deleted", PATIENCE, is_deleted).await?;
 
     let look = || async {
         let check = operated(&cluster, binary(), &["operator", "placement", "check"]).await?;

@@ -124,6 +124,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
 
     the_directory_refuses(&cluster).await?;
     ensure!(snapshot.exists(), "a retired jurisdiction keeps its files");
+    operators_agree_that_germany_leaves_a_region(&cluster).await?;
     clocks.forward(50)?;
     eventually("the deletion", RETURN, || async {
         let ran = operate(&cluster, binary(), &delete).await?;
@@ -135,7 +136,8 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         Ok((stored(&cluster).await? == 0 && !snapshot.exists()).then_some(()))
     })
     .await?;
-    Ok(())
+
+    germany_has_left_the_region(&cluster, &program).await
 }
 
 /// Gives vault-1 a folder for scheduled snapshots, and returns a snapshot of FR in it.
@@ -300,6 +302,35 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         Ok(Some(()))
     })
     .await
+}
+
+/// Has both operators take DE out of the region us again. It must also go back to three replicas,
+/// so the change takes a day.
+async fn operators_agree_that_germany_leaves_a_region(cluster: &Running) -> anyhow::Result<()> {
+    let narrow = "operator jurisdiction change DE --region eu --replicas 3 --yes";
+    let narrow = Vec::from_iter(narrow.split(' '));
+    for operator in [OPERATOR, SECOND_OPERATOR] {
+        done_as(cluster, binary(), operator, &narrow).await?;
+    }
+    Ok(())
+}
+
+/// Checks that the audit log reports the end of the move, and that no replica is abroad by then.
+async fn germany_has_left_the_region(cluster: &Running, program: &str) -> anyhow::Result<()> {
+    eventually("the end of the move", RETURN * 2, || async {
+        let log = operated(cluster, program, &["log", "tail", "DE", "-n", "1000"]).await?;
+        let said = "completes the move to: regions eu; replicas 3";
+        ensure!(log.to_string().contains(said), "{log}");
+        Ok(Some(()))
+    })
+    .await?;
+
+    let explain = ["operator", "placement", "explain", "--jurisdiction", "DE"];
+    let replicas = operated(cluster, binary(), &explain).await?;
+    let listed = replicas.as_array().context("a list")?;
+    let regions = Vec::from_iter(listed.iter().map(|replica| &replica["region"]));
+    ensure!(regions == ["eu"; 3], "{replicas}");
+    Ok(())
 }
 
 /// Checks that an operator's TLS certificate alone does not end a freeze.

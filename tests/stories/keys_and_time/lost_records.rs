@@ -1,7 +1,7 @@
 //! Tests what happens to a record that was removed from the vaults' disks. If only the leader has
 //! lost it, no other voter confirms its selection, and a sound replica answers. If all vaults have
 //! lost it, they agree on the selection, and only the audit log's index of that day reveals the
-//! loss.
+//! loss. A retracted record is in that index too, but does not count as lost.
 
 use std::time::Duration;
 
@@ -9,9 +9,10 @@ use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{AUDITOR, INTAKE, OPERATOR};
 use bailiwick_storage::RecordStore;
 use bailiwick_tests::{eventually, failed};
+use bailiwick_types::Timestamp;
 use bailiwick_types::store::ReadStore;
 
-use super::{ENDS, FRANCE, Story};
+use super::{A_DAY, ENDS, FRANCE, Story, text};
 
 /// The kind of the tables that index a shard's records by subject. There is one per key period.
 const SUBJECTS: u16 = 25;
@@ -49,6 +50,31 @@ impl Story {
         ensure!(opened.is_err(), "without the record: {opened:?}");
         let releases = self.cluster.view(request.parse()?).await?.releases;
         ensure!(releases.is_empty(), "{releases:?}");
+        Ok(())
+    }
+
+    /// Retracts the one record that was stored before `until`. It stays on the disks for a week.
+    fn retract_first_record(&self, until: Timestamp) -> anyhow::Result<()> {
+        let from = until.minus(A_DAY);
+        let enter = format!(
+            "retraction enter --stored-from {from} --stored-until {until} --reason wrong \
+             --jurisdiction {FRANCE}"
+        );
+        let entered = self.done(INTAKE, &Vec::from_iter(enter.split(' ')))?;
+        ensure!(entered["records"] == "1", "{entered}");
+
+        let id = text(&entered, "retraction")?;
+        let agree = [
+            "retraction",
+            "agree",
+            &id,
+            "--jurisdiction",
+            FRANCE,
+            "--yes",
+        ];
+        self.done("anna", &agree)?;
+        let agreed = self.done("dora", &agree)?;
+        ensure!(agreed["state"] == "in-effect", "{agreed}");
         Ok(())
     }
 }
@@ -90,6 +116,8 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     let mut story = Story::begin("30").await?;
+    story.put("old", "192.0.2.6")?;
+    let between = story.clocks.now();
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
 
@@ -99,7 +127,7 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
 
     let is_indexed = || async {
         let log = story.done(AUDITOR, &["log", "tail", FRANCE])?.to_string();
-        Ok(log.contains("index of 2 ip records").then_some(()))
+        Ok(log.contains("index of 3 ip records").then_some(()))
     };
     eventually("an index of the first day", ENDS, is_indexed).await?;
 
@@ -107,6 +135,16 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     story.approve(&request, &PEOPLE)?;
     let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
     ensure!(opened.to_string().contains("192.0.2.8"), "{opened}");
+
+    // The approvers accept a selection without an indexed record once the leader has proven that
+    // it was stored in a retraction's time.
+    story.retract_first_record(between)?;
+    let request = story.request_old("retracted")?;
+    story.approve(&request, &PEOPLE)?;
+    let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
+    let opened = opened.to_string();
+    let disclosed = ["192.0.2.6", "192.0.2.7", "192.0.2.8"].map(|it| opened.contains(it));
+    ensure!(disclosed == [false, true, true], "{opened}");
 
     story
         .change_stores(super::FRANCE, None, hide_a_record)
