@@ -5,9 +5,10 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_types::limits::CASES_KEPT;
-use bailiwick_types::{Digest, RequestState, Role};
+use bailiwick_types::{Category, Digest, RequestState, Role};
 
 use super::super::world::{Case, NOON, World, name, seat, signing_key};
 use super::refusing_disposition;
@@ -306,7 +307,7 @@ fn an_order_that_was_objected_to_before_its_release_is_not_entered_again() {
         (Stated::Notified, "none", review),
         (Stated::EnforcingObjected, "none", duplicate),
         (Stated::EnforcingObjected, "generation", duplicate),
-        (Stated::EnforcingObjected, "two windows", duplicate),
+        (Stated::EnforcingObjected, "two lines", duplicate),
         (Stated::EnforcingObjected, "narrower", review),
         (Stated::EnforcingObjected, "new order", review),
     ] {
@@ -322,13 +323,15 @@ fn an_order_that_was_objected_to_before_its_release_is_not_entered_again() {
         match change {
             "generation" => filing.request.generation = 2,
             "narrower" => filing.request.scope[0].from.0 += 1,
-            "two windows" => {
-                let scope = &mut filing.request.scope;
-                let mut later = scope[0].clone();
-                later.from.0 += 1;
-                scope[0].to = later.from;
-                scope.push(later);
-                scope.sort();
+            "two lines" => {
+                let whole = filing.request.scope.remove(0);
+                filing
+                    .request
+                    .scope
+                    .extend(Category::ALL.map(|kind| ScopeLine {
+                        categories: vec![kind],
+                        ..whole.clone()
+                    }));
             }
             "new order" => {
                 filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");

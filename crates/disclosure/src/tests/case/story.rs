@@ -195,7 +195,7 @@ impl Story {
         self.world
             .log_leaf(LeafContent::Order(Box::new(LoggedOrder {
                 request: request.id(),
-                subjects: request.scope.len() as u16,
+                subjects: request.subject_count() as u16,
                 ticket,
             })));
         self.world
