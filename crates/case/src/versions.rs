@@ -224,6 +224,14 @@ impl Case {
             .filter(|entry| !self.mail.versions.taken_back.contains(&entry.request))
     }
 
+    /// Counts the present version's requests in a jurisdiction that have been taken back.
+    pub fn count_taken_back(&self, jurisdiction: Jurisdiction) -> usize {
+        self.current_entries()
+            .filter(|entry| entry.jurisdiction == jurisdiction)
+            .filter(|entry| self.mail.versions.taken_back.contains(&entry.request))
+            .count()
+    }
+
     /// Returns the jurisdictions whose request was taken back without a successor, and which are
     /// not yet known to be missing. Once a result has been sent, they are all that keeps the order
     /// on the to-do list.

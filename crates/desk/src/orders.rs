@@ -21,6 +21,7 @@ use hmac::{Hmac, KeyInit, Mac};
 use serde::Serialize;
 use sha2::Sha256;
 
+use super::access::PERSON;
 use super::entering::{EnterIn, EntryCall, Preparation};
 use super::entry_reply::{EntryPreparation, EntryReply, findings_problem, read_order};
 use super::{Custody, Desk};
@@ -188,8 +189,19 @@ impl Desk {
         // stopped.
         let case = parameters.arrival.and_then(|id| self.inbox.get(id));
         let is_search = ask.search == Some(true);
-        let salts = match case.map_or((0, 0), |case| case.version_of(&order, is_search, is_signed))
-        {
+        let version = case
+            .as_ref()
+            .map_or((0, 0), |case| case.version_of(&order, is_search, is_signed));
+
+        // A clerk who enters the order after taking its request back wants a new one. A program may
+        // only be repeating its call.
+        let taken_back = match &case {
+            Some(case) if caller.role == PERSON => case.count_taken_back(jurisdiction),
+            _ => 0,
+        };
+
+        let salts = match version {
+            _ if taken_back > 0 => salts(custody, caller, &(asked, version, taken_back))?,
             (0, 0) => salts(custody, caller, asked)?,
             (corrections, 0) => salts(custody, caller, &(asked, corrections))?,
             version => salts(custody, caller, &(asked, version))?,

@@ -168,6 +168,7 @@ pub(super) async fn withdraw(
     desk.home_shard(jurisdiction).await?;
     let reason = attributed(&body.reason, &desk.caller.id);
     let view = intake.recall(jurisdiction, request, &reason).await?;
+    desk.last_views.note_end(&desk.inbox, &view);
     Ok(views::detail(&view))
 }
 

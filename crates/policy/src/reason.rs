@@ -64,7 +64,7 @@ words! {
         WithdrawnBefore = "earlier: the order was withdrawn; if that was a mistake, the authority must issue a new one",
         OtherOrderWithdrawn = "earlier: an order in this case was withdrawn; does this one still stand?",
         WithdrawalCleared = "earlier: an order in this case was withdrawn, and the rights panel has let this one go on; does it still stand?",
-        WithdrawnAfterEntry = "earlier: an order in this case was withdrawn after the entry; if this is another one, recall this request and enter it again with the next --generation",
+        WithdrawnAfterEntry = "earlier: an order in this case was withdrawn after the entry; if this is another one, recall this request and enter it again",
         AskedElsewhere = "earlier: the same order or subject was asked elsewhere",
         LastAddressAskedBefore = "earlier: the last address of the same subject was asked for before",
         RepeatedAfterRetraction = "earlier: the same case and scope were entered before a retraction or its undoing",

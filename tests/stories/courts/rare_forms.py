@@ -137,18 +137,24 @@ def check_confirmation(office: Office, account: str) -> str:
     return hold
 
 
-def enter(office: Office, reference: str, account: str) -> str:
-    """Enters an order about defamation, which must go before the rights panel, and returns its request."""
+def enter(office: Office, reference: str, account: str) -> tuple[str, str]:
+    """Enters an order about defamation, which must go before the rights panel, and returns its case and its request."""
     case, page = arrive_on_paper(office, reference, {"authority": PROSECUTOR, "priority": "routine"})
     typed = typed_order(reference, account) | {"issued_at": days_ago(0)[:19], "zone": "", "scope.purpose": "identify"}
     typed |= {"offence.label": "spread lies about a neighbour", "offence.code": "defamation"}
     typed |= {"subject_role": "suspect", "offence.maximum_years": "5", "terms_violation": "true"}
     page = office.clerk.submit(page, f"/orders/{case}", typed)
+    return case, enter_typed(office, case, page)
+
+
+def enter_typed(office: Office, case: str, page: Page) -> str:
+    """Enters the order that a page shows, and returns the one request of its case that is not withdrawn."""
     office.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
 
-    [request] = office.services.ask(f"/v1/arrivals/{case}/case")["requests"]
-    wait_for("the triage", lambda: office.read_request(request["id"])["state"] == "incomplete")
-    return request["id"]
+    requests = office.services.ask(f"/v1/arrivals/{case}/case")["requests"]
+    [request] = [request["id"] for request in requests if request["state"] != "withdrawn"]
+    wait_for("the triage", lambda: office.read_request(request)["state"] == "incomplete")
+    return str(request)
 
 
 def check_link(office: Office, hold: str, request: str) -> None:
@@ -157,8 +163,8 @@ def check_link(office: Office, hold: str, request: str) -> None:
     assert office.services.ask(f"/v1/holds/DE/{hold}")["request"] == request
 
 
-def check_withdrawal(office: Office, request: str) -> None:
-    """Both lists have a request's task, until the clerk withdraws the request."""
+def check_withdrawal(office: Office, case: str, request: str) -> str:
+    """Both lists have a request's task, until the clerk withdraws the request. She then enters the order again, and gets a new one."""
     services, path = office.services, f"/requests/DE/{request}"
 
     def listed() -> list[str]:
@@ -174,6 +180,7 @@ def check_withdrawal(office: Office, request: str) -> None:
     assert office.read_request(request)["state"] == "withdrawn"
     wait_for("the task's end", lambda: not listed())
     assert duties() == ["enter"]
+    return enter_typed(office, case, office.clerk.load(f"/orders/{case}"))
 
 
 def state(browser: Browser, request: str, what: str) -> None:
@@ -234,8 +241,11 @@ def check_forms(office: Office) -> None:
     store_number(office.services, "preserved", "+496990009020")
     check_retraction_pages(office, "preserved")
     hold = check_confirmation(office, "preserved")
-    request = enter(office, "rare-23", "preserved")
+    _, request = enter(office, "rare-23", "preserved")
     check_link(office, hold, request)
     check_panel(office, request)
     check_letter_about_request(office, request)
-    check_withdrawal(office, enter(office, "rare-24", "preserved"))
+
+    case, request = enter(office, "rare-24", "preserved")
+    for _ in range(2):
+        request = check_withdrawal(office, case, request)

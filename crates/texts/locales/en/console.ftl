@@ -1212,7 +1212,7 @@ desk-entered-yourself = You have already entered it: this is the same request.
 desk-see-request = See the request
 desk-back-to-order = Back to the order
 desk-nothing-to-do = There is nothing for you to do.
-desk-not-released = The approvers refuse to release the records, for the reasons below. Tell the administrators of both organisations. If the request is above a budget, they can raise it, and the request then goes on without new approvals.
+desk-not-released = The approvers refuse to release the records, for the reasons below. If those do not say what to do, tell the administrators of both organisations. If the request is above a budget, they can raise it, and the request then goes on without new approvals.
 desk-release-hint = If this lasts longer than a quarter of an hour, ask the administrators of both organisations. The budget for today may be used up. They can raise it, and it begins again at midnight UTC.
 
 # The to-do text that is shown if the clerk left a finding unanswered that the approvers need.

@@ -125,7 +125,7 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
 
     let recall = format!("request recall {first} --reason 'to be entered again'");
     case.types(INTAKE, &recall).await?;
-    let again = enter(&case, "--generation 2").await?;
+    let again = enter(&case, "").await?;
     let show = format!("request show {again}");
     case.sees(INTAKE, &show, "state", "escalated").await?;
     for member in ["gina", "hugo"] {
