@@ -251,6 +251,14 @@ def read_guide(page):
     return [step._replace(command="\n".join(step.command)) for step in steps]
 
 
+def only_codes(step: Step) -> Step:
+    """Returns a step that expects only the codes which later commands need, for a cluster that differs from the guide's."""
+    if "org init" in step.command:
+        return step
+    digests = [line for line in step.output if line.startswith("digest ") and "org trust" in step.command]
+    return step._replace(output=["...", digests[0], "..."] if digests else [])
+
+
 class Reader:
     """A person who types the guide's commands, and remembers what they did."""
 

@@ -126,8 +126,7 @@ class Installation:
                 # The guide says to run it again if it stops.
                 self.repeat(step.hosts[0], command)
             else:
-                # Only the organisations' codes are needed from the output.
-                reader.follow(step._replace(command=command, output=step.output if "org init" in command else []))
+                reader.follow(follow.only_codes(step._replace(command=command)))
 
     def register_court(self):
         """Enters the court whose orders the checks use, and raises the budgets for its many orders."""

@@ -140,7 +140,7 @@ def agree(day: FirstDay) -> None:
 
 
 def add_region(day: FirstDay) -> None:
-    """Follows the README's section on a second region, for Brazil. France has kept a Brazilian number until then."""
+    """Follows the manual's sections on a second region, for Brazil. France has kept a Brazilian number until then."""
     folder, inventory = day.provider.folder, day.provider.folder / "provider.yml"
     put = "bailiwick record put --account ana --residence BR --phone +5511961234567 --at $(date -u +%FT%TZ)"
     day.check("backend-1", f"{put} | grep 'stored in FR'")
@@ -149,11 +149,11 @@ def add_region(day: FirstDay) -> None:
     bucket.name, bucket.policy = "bailiwick-sa", json.loads(json.dumps(bucket.policy).replace("-eu", "-sa"))
     bucket.create(follow.PATIENCE)
     (folder / "bucket-sa.credentials").write_text((folder / "bucket.credentials").read_text())
-    readme = (PLAYBOOKS / "README.md").read_text()
+    manual = (PLAYBOOKS / "README.md").read_text() + (follow.REPOSITORY / "docs/reference/ansible.md").read_text()
 
     def shown(pattern: str) -> str:
-        found = re.search(pattern, readme, re.MULTILINE)
-        require(found, f"the README lacks {pattern}")
+        found = re.search(pattern, manual, re.MULTILINE)
+        require(found, f"the manual lacks {pattern}")
         return found[0]
 
     substitute(inventory, r"^ +\[edge]\n", shown(r"^ +\[backup.sa]\n.*\n.*\n") + r"\g<0>")

@@ -154,7 +154,7 @@ def install(hosts, processes):
         if "record put" in step.command:
             wait_for(lambda: all(pod.is_ready(hosts["ops-1"]) for pod in pods), "the pods do not become ready")
         machines = [name for name in step.hosts if name not in names]
-        reader.follow(step._replace(hosts=machines, output=step.output if "org init" in step.command else []))
+        reader.follow(follow.only_codes(step._replace(hosts=machines)))
     wait_for(lambda: bucket.increments("FR"), "the pods make no backups")
 
     # A pod must also start when a published bundle has superseded the one that is mounted.
