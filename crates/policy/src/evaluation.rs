@@ -163,7 +163,7 @@ impl Evaluation {
             return Disposition::HoldForAuthority;
         }
 
-        // The other questions of these reasons' rules are for the reviewers.
+        // These reasons call the panel, although their rules are otherwise for the reviewers.
         let for_panel = [
             Reason::VictimForPanel,
             Reason::OtherOrderWithdrawn,

@@ -517,6 +517,7 @@ impl EarlierRequests {
             }
 
             let refused = history.is_some_and(|history| history.refusal().is_some());
+
             // An objection can be to a part of an order, so a narrower request may be lawful.
             let is_forbidden = is_objected_to_since(follower, id, issued_at)
                 && scope_size(&earlier.scope) <= scope_size(&request.scope);

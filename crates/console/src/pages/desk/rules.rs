@@ -178,8 +178,8 @@ fn describe_objection(language: Language, objection: Objection) -> RuleObjection
     }
 }
 
-/// Returns the question for the rights panel, if another order in the case was withdrawn. Nothing in
-/// the order itself shows that.
+/// Returns the question for the rights panel, if another order in the case was withdrawn. Nothing
+/// in the order itself shows that.
 fn withdrawal_question(language: Language, request: &RequestDetail) -> Option<RuleObjection> {
     let rule = RuleId::R20.as_str();
     let mut assessments = request.case.iter().flat_map(|case| &case.assessments);
