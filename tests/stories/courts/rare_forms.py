@@ -164,7 +164,7 @@ def check_link(office: Office, hold: str, request: str) -> None:
 
 
 def check_withdrawal(office: Office, case: str, request: str) -> str:
-    """Both lists have a request's task, until the clerk withdraws the request. She then enters the order again, and gets a new one."""
+    """Both lists have a request's task, until the clerk withdraws it. Returns the one that she then enters."""
     services, path = office.services, f"/requests/DE/{request}"
 
     def listed() -> list[str]:
