@@ -104,8 +104,10 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
     .await?;
     story.approve(&request, &PEOPLE)?;
 
-    let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
-    let opened = opened.to_string();
+    let opened = story
+        .open(&request, "60")?
+        .map_err(anyhow::Error::msg)?
+        .to_string();
     ensure!(
         opened.contains("192.0.2.7") && opened.contains("192.0.2.8"),
         "{opened}"
@@ -141,9 +143,11 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     story.retract_first_record(between)?;
     let request = story.request_old("retracted")?;
     story.approve(&request, &PEOPLE)?;
-    let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
-    let opened = opened.to_string();
-    let disclosed = ["192.0.2.6", "192.0.2.7", "192.0.2.8"].map(|it| opened.contains(it));
+    let opened = story
+        .open(&request, "60")?
+        .map_err(anyhow::Error::msg)?
+        .to_string();
+    let disclosed = ["192.0.2.6", "192.0.2.7", "192.0.2.8"].map(|address| opened.contains(address));
     ensure!(disclosed == [false, true, true], "{opened}");
 
     story
