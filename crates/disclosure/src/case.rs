@@ -307,7 +307,7 @@ fn check_names(
     ticket: &OrderTicket,
     request: &DisclosureRequest,
 ) -> Result<(), CaseRefusal> {
-    let urgent = match order.priority {
+    let priority = match order.priority {
         Priority::Routine => TicketPriority::Routine,
         Priority::High => TicketPriority::High,
         Priority::Emergency => TicketPriority::Emergency,
@@ -324,7 +324,7 @@ fn check_names(
             order.authority == ticket.authority && order.authority == request.authority,
         ),
         ("officer", order.officer == ticket.officer),
-        ("priority", urgent == ticket.priority),
+        ("priority", priority == ticket.priority),
     ];
 
     match same.into_iter().find(|(_, same)| !same) {
@@ -769,9 +769,9 @@ impl CaseAssembly<'_> {
             let counts = is_recent && !earlier.is_search(logged.request);
             earlier_orders += u32::from(counts && self.is_answered(logged.request));
 
-            let today = utc_day(place.logged_at) == utc_day(self.place.logged_at);
-            let urgent = logged.ticket.priority == TicketPriority::Emergency;
-            if today && urgent {
+            let is_today = utc_day(place.logged_at) == utc_day(self.place.logged_at);
+            let is_emergency = logged.ticket.priority == TicketPriority::Emergency;
+            if is_today && is_emergency {
                 emergencies.push((logged.ticket.order, logged.request));
             }
         }

@@ -279,8 +279,8 @@ fn case_terms(
     sources: &CaseSources<'_>,
 ) -> CaseTerms {
     let panel = panel_quorum(sources.policies, request);
-    let clocks = deadline_terms(case, request, sources).unwrap_or_default();
-    CaseTerms { panel, ..clocks }
+    let deadlines = deadline_terms(case, request, sources).unwrap_or_default();
+    CaseTerms { panel, ..deadlines }
 }
 
 /// Returns the larger of the two policies' reviewer quorums for each committee. Every committee
@@ -344,9 +344,10 @@ fn deadline_terms(
     let (law, terms) = sources.law_and_terms(request, order)?;
     let validated = terms.issuers.contains(&order.issuer) || order.validator.is_some();
     let history = sources.follower.facts().request(request.id())?;
-    let entry = history.logged()?.logged_at;
+    let entered_at = history.logged()?.logged_at;
     let expires = order.valid_until;
     let priority = order.priority;
-    let clocks = Deadlines::new(&law.intake, terms, priority, validated, entry, expires).ok()?;
-    Some(EntryDelay::of(facts, entry).shorten(clocks.terms(entry, 0), terms.notify))
+    let deadlines =
+        Deadlines::new(&law.intake, terms, priority, validated, entered_at, expires).ok()?;
+    Some(EntryDelay::of(facts, entered_at).shorten(deadlines.terms(entered_at, 0), terms.notify))
 }

@@ -133,14 +133,14 @@ impl EarlierRequests {
         request: &DisclosureRequest,
     ) -> Result<(), OtherRequestError> {
         let received_id = request.id();
-        if received_id == asked_id {
-            self.add(request)
-        } else {
+        if received_id != asked_id {
             return Err(OtherRequestError {
                 asked: asked_id,
                 shown: received_id,
             });
         }
+
+        self.add(request);
         Ok(())
     }
 
@@ -238,7 +238,7 @@ impl EarlierRequests {
         id: RequestId,
         at: Timestamp,
     ) -> BTreeSet<SubjectPseudonym> {
-        let place = |id: RequestId| Some(follower.facts().request(id)?.logged()?.index);
+        let leaf_index = |id: RequestId| Some(follower.facts().request(id)?.logged()?.index);
         let Some(own) = self.requests.get(&id).filter(|own| at < own.deleted_at) else {
             return BTreeSet::new();
         };
@@ -246,7 +246,7 @@ impl EarlierRequests {
         let searches = self
             .searches
             .iter()
-            .filter(|search| !self.is_search(id) && place(**search) < place(id))
+            .filter(|search| !self.is_search(id) && leaf_index(**search) < leaf_index(id))
             .filter_map(|search| self.requests.get(search))
             .filter(|search| {
                 at < search.deleted_at

@@ -56,10 +56,11 @@ impl CaseAssembly<'_> {
             })
             .min()?;
 
-        Some(match self.is_approved_before(refused) {
-            true => PanelRefusal::AfterApproval,
-            false => PanelRefusal::BeforeApproval,
-        })
+        if self.is_approved_before(refused) {
+            Some(PanelRefusal::AfterApproval)
+        } else {
+            Some(PanelRefusal::BeforeApproval)
+        }
     }
 
     /// Returns the index of the vote against a request after which too few seats remain for a
@@ -92,11 +93,12 @@ impl CaseAssembly<'_> {
             .filter(|logged| logged.place.index < index)
             .filter_map(|logged| {
                 let approval = &logged.approval;
-                let said = &logged.approval.statement;
+                let statement = &approval.statement;
                 let roster = trust.roster();
-                roster.reviewer(said.role, said.slot, &approval.reviewer)?;
+                roster.reviewer(statement.role, statement.slot, &approval.reviewer)?;
                 approval.verify_in(trust.origin()).ok()?;
-                (said.decision == Decision::Approve).then_some((said.role, said.slot))
+                (statement.decision == Decision::Approve)
+                    .then_some((statement.role, statement.slot))
             })
             .collect();
 

@@ -42,6 +42,6 @@ impl ReceivedFiles {
     ) -> Result<Option<(u8, VerifiedSignature)>, SealFailure> {
         let files: Vec<&[u8]> = self.0.iter().map(|(_, file)| file.as_slice()).collect();
         let seal = find_seal(&files, &authority.seals, received_at)?;
-        Ok(seal.and_then(|(place, signature)| Some((self.0.get(place)?.0 + 1, signature))))
+        Ok(seal.and_then(|(index, signature)| Some((self.0.get(index)?.0 + 1, signature))))
     }
 }

@@ -78,8 +78,10 @@ impl CaseAssembly<'_> {
         case.statements()
             .iter()
             .find(|(statement, _)| {
-                matches!(&statement.what, Stated::CalledBack { contact, confirmed: true } if contacts::names(authority, contact))
-                    && self.is_trusted(statement)
+                let Stated::CalledBack { contact, confirmed } = &statement.what else {
+                    return false;
+                };
+                *confirmed && contacts::names(authority, contact) && self.is_trusted(statement)
             })
             .map(|(_, place)| place.index)
     }
@@ -106,7 +108,10 @@ impl CaseAssembly<'_> {
         };
         let people: BTreeSet<&Name> = self
             .valid_statements_of(case)
-            .filter(|(statement, _)| matches!(&statement.what, Stated::Validated(validation) if confirms(validation)))
+            .filter(|(statement, _)| match &statement.what {
+                Stated::Validated(validation) => confirms(validation),
+                _ => false,
+            })
             .map(|(statement, _)| &statement.by)
             .collect();
         people.len() >= PAPER_VALIDATION_PEOPLE && is_unsigned_emergency(ticket)

@@ -73,10 +73,13 @@ impl ConfirmedClosing {
         leader: &Name,
         trust: &JurisdictionTrust,
     ) -> Result<Self, ClosingRefusal> {
-        let is_same_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
+        if checkpoint.reference().jurisdiction != trust.jurisdiction() {
+            return Err(ClosingRefusal::NotLogged(kid));
+        }
+
         let (_, closed) = lifecycle
             .closing(kid)
-            .filter(|(index, _)| is_same_log && *index < checkpoint.size())
+            .filter(|(index, _)| *index < checkpoint.size())
             .ok_or(ClosingRefusal::NotLogged(kid))?;
 
         let announced = lifecycle.has_announced(kid);

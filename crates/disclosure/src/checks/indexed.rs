@@ -98,7 +98,14 @@ pub struct IndexVerifier {
     /// The retractions that were in effect when the selection was fixed.
     retractions: Vec<Retraction>,
     /// The missing records that one of those covers, unless they were stored at another time.
-    unproven: Vec<(PeriodIndex, SubjectPseudonym, IndexedRecord)>,
+    unproven: Vec<MissingRecord>,
+}
+
+/// A record that an index lists for a subject, and that the selection lacks.
+struct MissingRecord {
+    index: PeriodIndex,
+    subject: SubjectPseudonym,
+    record: IndexedRecord,
 }
 
 impl IndexVerifier {
@@ -250,7 +257,11 @@ impl IndexVerifier {
                         return Err(IndexRefusal::Omitted { kid, minute });
                     }
 
-                    self.unproven.push((*index, subject, *record));
+                    self.unproven.push(MissingRecord {
+                        index: *index,
+                        subject,
+                        record: *record,
+                    });
                 }
                 ShownRecord::Erased(_) | ShownRecord::Kept(_) => {}
             }
@@ -282,7 +293,7 @@ impl IndexVerifier {
         self.unproven
             .iter()
             .take(PAGE)
-            .map(|(.., record)| *record)
+            .map(|missing| missing.record)
             .collect()
     }
 
@@ -315,7 +326,12 @@ impl IndexVerifier {
 
         let before = self.unproven.len();
         let retractions = &self.retractions;
-        self.unproven.retain(|(index, subject, record)| {
+        self.unproven.retain(|missing| {
+            let MissingRecord {
+                index,
+                subject,
+                record,
+            } = missing;
             times.get(&(record.sid, record.block)).is_none_or(|at| {
                 !retractions
                     .iter()
@@ -331,9 +347,9 @@ impl IndexVerifier {
     }
 
     fn check_all_proven(&self) -> Result<(), IndexRefusal> {
-        self.unproven.first().map_or(Ok(()), |(index, _, record)| {
-            let kid = index.kid;
-            let minute = record.minute;
+        self.unproven.first().map_or(Ok(()), |missing| {
+            let kid = missing.index.kid;
+            let minute = missing.record.minute;
             Err(IndexRefusal::Omitted { kid, minute })
         })
     }
