@@ -59,7 +59,9 @@ pub fn apply(
     // this signature.
     let _ = stamp;
     let decoded = codec::decode::<DirectoryCommand>(command).ok();
-    let digest = decoded.as_ref().and_then(|c| command_digest(&c.body));
+    let digest = decoded
+        .as_ref()
+        .and_then(|command| command_digest(&command.body));
     let (Some(command), Some(digest)) = (decoded, digest) else {
         check_undecodable::<DirectoryHead, DirectoryCommandBody>(
             command,
@@ -112,6 +114,7 @@ fn change(
         (None, _) => return Err(DirectoryRejection::NotInitialised),
     };
 
+    // A step may fail after it has changed the state, because `apply` then stores nothing.
     let mut created = None;
     match body {
         Body::Initialise {

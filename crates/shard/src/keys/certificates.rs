@@ -170,8 +170,8 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
 
     let shares_organisation =
         !organisations(&plan.workflow).is_disjoint(&organisations(&plan.legal_review));
-    let role = Role::LegalReview;
     if shares_organisation {
+        let role = Role::LegalReview;
         Err(CertificateRejection::PlanMembers { role })
     } else {
         Ok(())

@@ -42,8 +42,12 @@ impl SignedHold {
             .rev()
             .take(DECISIONS)
             .collect();
-        let order = row.order;
-        (now < end && (is_released || row.phase.holds())).then_some(Self { order, decisions })
+
+        let is_needed = now < end && (is_released || row.phase.holds());
+        is_needed.then_some(Self {
+            order: row.order,
+            decisions,
+        })
     }
 }
 

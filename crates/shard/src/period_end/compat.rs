@@ -69,7 +69,9 @@ pub(crate) fn close(
     let mut more = false;
     if closing.requests.is_none() {
         more = scan_holds(machine, number, period, &mut closing)?;
-        closing.requests = (!more).then_some(row.looked);
+        if !more {
+            closing.requests = Some(row.looked);
+        }
     }
     if !more {
         more = scan_requests(machine, number, period, &mut closing, &mut row.looked)?;
@@ -142,8 +144,8 @@ fn scan_requests(
     let rows = rows_after(store, REQUEST_NUMBERS, &after, REQUESTS_PER_STEP)?;
     for (key, rd) in &rows {
         let row: RequestRow = read_required(store, REQUESTS, rd)?;
-        let at = tail_u32(REQUEST_NUMBERS, key)?;
-        let before = closing.requests.replace(at);
+        let request_number = tail_u32(REQUEST_NUMBERS, key)?;
+        let previous = closing.requests.replace(request_number);
 
         let may_have_records = if is_partitioned {
             starts_before(&row.request.scope, period.not_after)
@@ -164,8 +166,8 @@ fn scan_requests(
                     root: Digest::default(),
                 }
             });
-        } else if before == Some(*looked) {
-            *looked = at;
+        } else if previous == Some(*looked) {
+            *looked = request_number;
         }
     }
 

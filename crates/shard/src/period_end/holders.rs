@@ -377,10 +377,10 @@ fn find_holder(
         return Ok(None);
     };
 
-    let needs_period = request_needs(store, &row, number, period.not_after)?;
-    needs_period
-        .then(|| holder_of_request(store, &row))
-        .transpose()
+    if !request_needs(store, &row, number, period.not_after)? {
+        return Ok(None);
+    }
+    holder_of_request(store, &row).map(Some)
 }
 
 fn holder_of_hold(
