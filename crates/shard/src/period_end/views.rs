@@ -68,7 +68,11 @@ fn period_end_view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
         not_after: period.not_after,
         erase_by: period.erase_by,
         closed: end.closed.map(|(_, closed)| closed),
-        intents: end.intents.iter().map(|(r, s, _)| (*r, *s)).collect(),
+        intents: end
+            .intents
+            .iter()
+            .map(|(role, slot, _)| (*role, *slot))
+            .collect(),
         attested: end.attested,
         shredded: end.shredded,
     }
@@ -109,7 +113,11 @@ pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod
 
     Ok(Some(ClosedPeriod {
         closed: Some(closed),
-        intents: row.intents.iter().map(|(r, s, _)| (*r, *s)).collect(),
+        intents: row
+            .intents
+            .iter()
+            .map(|(role, slot, _)| (*role, *slot))
+            .collect(),
     }))
 }
 

@@ -136,14 +136,14 @@ pub fn search_cases(
             continue;
         }
 
-        let place = (row.logged_at, id);
-        let is_passed = |from| place == from || (place > from) != query.newer;
+        let position = (row.logged_at, id);
+        let is_passed = |from| position == from || (position > from) != query.newer;
         if query.from.is_some_and(is_passed) {
             passed += 1;
             continue;
         }
 
-        nearest.insert(place, row);
+        nearest.insert(position, row);
         if nearest.len() > limit && query.newer {
             nearest.pop_last();
         } else if nearest.len() > limit {

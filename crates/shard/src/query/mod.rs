@@ -246,9 +246,17 @@ pub fn drafts(store: &dyn ReadStore) -> Result<Vec<DraftView>, StoreError> {
     let view = |(draft, row): (_, DraftRow)| DraftView {
         draft,
         called_at: row.called_at,
-        offered: row.offers.iter().map(|(r, s, _)| (*r, *s)).collect(),
+        offered: row
+            .offers
+            .iter()
+            .map(|(role, slot, _)| (*role, *slot))
+            .collect(),
         body: certificate_rows::assemble_body(&row, state.shard.jurisdiction),
-        signed: row.signatures.iter().map(|(r, s, _)| (*r, *s)).collect(),
+        signed: row
+            .signatures
+            .iter()
+            .map(|(role, slot, _)| (*role, *slot))
+            .collect(),
         plan: row.plan,
     };
     Ok(drafts.into_iter().map(view).collect())

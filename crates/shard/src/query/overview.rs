@@ -37,9 +37,9 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
         covered_until: now,
         ..ShardOverview::default()
     };
-    for (_, rd) in store.scan_prefix(OPEN_REQUESTS, &[], OPEN_REQUEST_LIMIT as usize)? {
-        let rd: [u8; 32] = array(OPEN_REQUESTS, &rd)?;
-        let row: RequestRow = read_required(store, REQUESTS, &rd)?;
+    for (_, value) in store.scan_prefix(OPEN_REQUESTS, &[], OPEN_REQUEST_LIMIT as usize)? {
+        let id: [u8; 32] = array(OPEN_REQUESTS, &value)?;
+        let row: RequestRow = read_required(store, REQUESTS, &id)?;
         *overview.pending.entry(row.state_at(now)).or_default() += 1;
     }
 

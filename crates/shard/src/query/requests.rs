@@ -196,7 +196,7 @@ fn case_view(row: &RequestRow, case: CaseRow) -> Option<CaseView> {
         assessments: case
             .assessments
             .iter()
-            .map(|said| said.assessment)
+            .map(|stored| stored.assessment)
             .collect(),
         statements: case
             .statements
@@ -323,9 +323,9 @@ pub fn requests(
     let mut page = Vec::new();
     let after = after.to_be_bytes().to_vec();
     for found in rows_between(store, table, after, None, PAGE) {
-        let (_, rd) = found?;
-        let id = RequestId(array(table, &rd)?);
-        let row: RequestRow = read_required(store, REQUESTS, &rd)?;
+        let (_, id_bytes) = found?;
+        let id = RequestId(array(table, &id_bytes)?);
+        let row: RequestRow = read_required(store, REQUESTS, &id_bytes)?;
         if open_only && !row.state_at(now).is_pending() {
             continue;
         }

@@ -112,6 +112,8 @@ fn check_and_store(
     }
 
     let manifest_hash = block.manifest.hash();
+
+    // The last block is already stored if it is sent again, so it gets the same answer as before.
     let last = session.next_block.checked_sub(1);
     if last == Some(block.manifest.block) && manifest_hash == session.previous {
         return Ok(session.last_outcome);
@@ -143,7 +145,8 @@ fn check_and_store(
 
     sweep_queue::store(machine, period, number, &block, is_lasting)?;
     let ranks = &incoming.ranks;
-    let (duplicates, late) = store_records(machine, &known, number, &block, ranks, choose_late)?;
+    let ReportedRecords { duplicates, late } =
+        store_records(machine, &known, number, &block, ranks, choose_late)?;
     let mut dropped = duplicates.clone();
     dropped.retain(|index| !late.contains(&(index & INDEX_BITS)));
     if incoming.may_have_tokens {
@@ -282,9 +285,16 @@ fn check_root(
     }
 }
 
-/// Stores a block's new records, and returns the indices of those whose id was already stored or
-/// whose subject was erased. The second result has those of the latter that are stored all the
-/// same.
+/// The records of a block that the edge is told were not stored.
+struct ReportedRecords {
+    /// The indices, with their flags, of the records whose id was already stored or whose subject
+    /// was erased.
+    duplicates: Vec<u16>,
+    /// The indices of those records of erased subjects that are stored all the same.
+    late: BTreeSet<u16>,
+}
+
+/// Stores a block's new records, and the late ones that `choose_late` selects.
 fn store_records(
     machine: &mut Machine<'_>,
     known: &KnownIds<'_>,
@@ -292,7 +302,7 @@ fn store_records(
     block: &BorrowedBlock<'_>,
     ranks: &[Rank],
     choose_late: Chooser,
-) -> Result<(Vec<u16>, BTreeSet<u16>), StoreError> {
+) -> Result<ReportedRecords, StoreError> {
     let period = known.period();
     let mut statistics: PeriodStatistics =
         read(machine.reader(), STATISTICS, &period.to_be_bytes())?.unwrap_or_default();
@@ -375,5 +385,5 @@ fn store_records(
         &statistics,
     )?;
 
-    Ok((duplicates, late))
+    Ok(ReportedRecords { duplicates, late })
 }

@@ -71,12 +71,20 @@ impl IdValue {
     }
 }
 
+/// A key period, with the first and last minute for which ids are looked up in it.
+#[derive(Clone, Copy)]
+struct PeriodRange {
+    period: u32,
+    first: Minute,
+    last: Minute,
+}
+
 /// The periods in which to look up the ids of one block.
 pub(crate) struct KnownIds<'a> {
     period: u32,
     before: Option<u32>,
     /// Other periods, each with the first and last minute of its records.
-    others: Vec<(u32, Minute, Minute)>,
+    others: Vec<PeriodRange>,
     /// One content tag for each record of the block, in order. `None` if the edge sends none.
     tags: Option<&'a [u8]>,
 }
@@ -114,7 +122,7 @@ impl<'a> KnownIds<'a> {
         // Lasting periods overlap after a change of members.
         if row.is_lasting() || block.iter().any(|record| record.minute <= begin) {
             for other in other_periods(store, period, before)? {
-                if !row.is_lasting() || period_row(store, other.0)?.is_lasting() {
+                if !row.is_lasting() || period_row(store, other.period)?.is_lasting() {
                     others.push(other);
                 }
             }
@@ -156,9 +164,18 @@ impl<'a> KnownIds<'a> {
         let periods = [self.period]
             .into_iter()
             .chain(self.before)
-            .map(|period| (period, Minute(0), Minute(u32::MAX)))
+            .map(|period| PeriodRange {
+                period,
+                first: Minute(0),
+                last: Minute(u32::MAX),
+            })
             .chain(self.others.iter().copied());
-        for (period, first, last) in periods {
+        for PeriodRange {
+            period,
+            first,
+            last,
+        } in periods
+        {
             let asked: Vec<u16> = order
                 .iter()
                 .copied()
@@ -271,11 +288,15 @@ fn other_periods(
     store: &dyn ReadStore,
     period: u32,
     before: Option<u32>,
-) -> Result<Vec<(u32, Minute, Minute)>, StoreError> {
+) -> Result<Vec<PeriodRange>, StoreError> {
     let mut others = Vec::new();
     for (number, statistics) in statistics(store)? {
         if number != period && Some(number) != before && statistics.records > 0 {
-            others.push((number, statistics.first_minute, statistics.last_minute));
+            others.push(PeriodRange {
+                period: number,
+                first: statistics.first_minute,
+                last: statistics.last_minute,
+            });
         }
     }
     Ok(others)

@@ -203,17 +203,13 @@ pub(crate) fn after_deletion(
     }
 
     let all = number_periods(machine.reader())?;
-    let mut some = all.clone();
-    some.retain(|period| may_have_older(period.number));
+    let mut with_older = all.clone();
+    with_older.retain(|period| may_have_older(period.number));
 
     for (subject, minutes) in deleted {
         let is_held = is_named(machine.reader(), subject)?;
-        end_before(
-            machine,
-            if is_held { &all } else { &some },
-            subject,
-            minutes,
-        )?;
+        let periods = if is_held { &all } else { &with_older };
+        end_before(machine, periods, subject, minutes)?;
     }
 
     Ok(())

@@ -323,7 +323,9 @@ impl History {
             && has_feature(store, Feature::UntaggedEndings)?
         {
             for record in self.until(minute) {
-                named_places.extend((record.id(store)? == Some(id)).then(|| record.place()));
+                if record.id(store)? == Some(id) {
+                    named_places.push(record.place());
+                }
             }
         }
 
@@ -660,8 +662,12 @@ impl History {
             for record in *records {
                 let tag = record.row().tag;
                 let is_tagged = tag.is_same_number(tag).is_some();
-                let known = current.get(&tag.0).or_else(|| open.get(&tag.0));
-                let index = known.copied().filter(|_| is_tagged).unwrap_or_else(|| {
+                let known = if is_tagged {
+                    current.get(&tag.0).or_else(|| open.get(&tag.0)).copied()
+                } else {
+                    None
+                };
+                let index = known.unwrap_or_else(|| {
                     runs.push(Run {
                         span: NumberSpan::new(minute, NumberEnd::Open),
                         ended_by: None,

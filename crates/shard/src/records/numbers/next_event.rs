@@ -81,7 +81,13 @@ pub(super) fn find(
     let has_events = !records.is_empty() || !endings.is_empty();
     let may_compare = has_events && may_compare(machine)?;
     let is_later = |time: EventTime| at.minute < time.minute || (may_compare && time.is_after(at));
-    let is_same = |other: NumberTag| other.is_same_number(tag).filter(|_| may_compare);
+    let is_same = |other: NumberTag| {
+        if may_compare {
+            other.is_same_number(tag)
+        } else {
+            None
+        }
+    };
     let replacement = records
         .iter()
         .find(|next| is_later(next.time()))
