@@ -415,11 +415,16 @@ impl JurisdictionTrust {
         for member in &offered.members {
             let slot = Some(member.slot);
             let is_own_member = own_committee.member(member.slot).is_some_and(|trusted| {
-                let reviewer = |key: &IdentityKey| trusted.reviewers.iter().any(|r| r.key == *key);
+                let is_trusted = |key: &IdentityKey| {
+                    trusted
+                        .reviewers
+                        .iter()
+                        .any(|reviewer| reviewer.key == *key)
+                };
                 trusted.identity == member.identity
                     && trusted.name == member.name
                     && trusted.organisation == member.organisation
-                    && member.reviewers.iter().all(reviewer)
+                    && member.reviewers.iter().all(is_trusted)
             });
             if !is_own_member {
                 return Err(CertificateError::NotTrusted { role, slot });

@@ -96,7 +96,8 @@ pub enum AuditError {
 /// Reads the rows of one snapshot.
 #[derive(Debug)]
 pub struct ShardAudit {
-    at: u64,
+    /// The number of leaves at which `root_then` is taken.
+    size_then: u64,
     state: Option<ShardState>,
     continuation: Option<ContinuationRow>,
     log: TreeEdge,
@@ -109,7 +110,7 @@ impl ShardAudit {
     /// Starts an audit that will also report the log's root at `size` leaves.
     pub fn new(size: u64) -> Self {
         Self {
-            at: size,
+            size_then: size,
             state: None,
             continuation: None,
             log: TreeEdge::default(),
@@ -146,7 +147,7 @@ impl ShardAudit {
         }
         let leaf = OpenedLeaf::from_bytes(value).map_err(|_| AuditError::Leaf(index))?;
         self.log.push(leaf_hash(&leaf.data()));
-        if self.log.size() == self.at {
+        if self.log.size() == self.size_then {
             self.root_then = Some(self.log.root());
         }
         Ok(())
@@ -166,7 +167,7 @@ impl ShardAudit {
         };
         if state.leaves == 0 && self.continuation.is_some_and(|row| row.kept == stored) {
             self.log = TreeEdge::default();
-            self.root_then = (self.at == 0).then(empty_root);
+            self.root_then = (self.size_then == 0).then(empty_root);
         }
 
         let leaves = self.log.size();

@@ -131,7 +131,7 @@ impl SealedRelease {
     }
 
     /// Returns whether a hold's capsules for a period were used to make the partials.
-    pub fn uses_capsules(&self, place: (HoldId, KeyId)) -> bool {
-        self.premises.capsules.contains(&place)
+    pub fn uses_capsules(&self, hold_and_period: (HoldId, KeyId)) -> bool {
+        self.premises.capsules.contains(&hold_and_period)
     }
 }

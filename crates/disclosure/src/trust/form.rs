@@ -128,7 +128,11 @@ impl JurisdictionTrust {
         }
 
         let mut owners = BTreeSet::new();
-        if !form.policies.iter().all(|p| owners.insert(p.jurisdiction)) {
+        if !form
+            .policies
+            .iter()
+            .all(|policy| owners.insert(policy.jurisdiction))
+        {
             return Err(bad("policies", "a jurisdiction's policy is listed twice"));
         }
 

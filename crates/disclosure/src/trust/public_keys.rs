@@ -75,7 +75,7 @@ pub(super) fn check(text: &str) -> Result<BTreeSet<IdentityKey>, TrustError> {
         let people = section
             .roster
             .into_values()
-            .flat_map(|role| role.members)
+            .flat_map(|committee| committee.members)
             .flat_map(|member| member.reviewers)
             .chain(section.panel)
             .chain(section.caseworkers);

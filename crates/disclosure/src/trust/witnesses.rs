@@ -50,11 +50,11 @@ impl TryFrom<WitnessForm> for OutsideWitnesses {
             return Err(WitnessesError::Needed);
         }
         let mut seen_keys = BTreeSet::new();
-        let one_each = |key: &NoteVerifier| {
+        let is_new_cosigner = |key: &NoteVerifier| {
             key.key_type() == KeyType::CosignatureV1
                 && seen_keys.insert(key.public_key().to_bytes())
         };
-        if keys.iter().all(one_each) {
+        if keys.iter().all(is_new_cosigner) {
             Ok(Self { needed, keys })
         } else {
             Err(WitnessesError::Key)

@@ -9,7 +9,9 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::AuthorityChange;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack};
-use bailiwick_policy::register::{AUTHORITIES as MOST, AuthorityEntry, Register, RegisterError};
+use bailiwick_policy::register::{
+    AUTHORITIES as AUTHORITY_LIMIT, AuthorityEntry, Register, RegisterError,
+};
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -134,6 +136,8 @@ fn conflict(
 ) -> Result<Option<RegisterError>, StoreError> {
     let keys: BTreeSet<_> = entry.all_keys().collect();
     let can_conflict = !keys.is_empty() || !entry.seals.is_empty();
+
+    // The count starts with this entry, whose stored row the loop skips.
     let mut count = 1;
     for row in rows_between(store, AUTHORITIES, Vec::new(), None, SHORT_PAGE) {
         let (name, row) = row?;
@@ -154,7 +158,7 @@ fn conflict(
 
     // Additions that waited at the same time can overfill the register, whose entries must still
     // change.
-    if count > MOST && find(store, &entry.name)?.is_none() {
+    if count > AUTHORITY_LIMIT && find(store, &entry.name)?.is_none() {
         return Ok(Some(RegisterError::TooLarge(count, "authorities")));
     }
 

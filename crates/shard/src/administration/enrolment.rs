@@ -89,14 +89,24 @@ pub fn revoked_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreE
         .collect()
 }
 
-/// Lists the enrolled keys of the rights panel, each as its kind, its owner and the owner's seat.
-/// Each of the 7 seats belongs to at most one person.
-fn panel_keys(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreError> {
+/// An enrolled key file or passkey of a member of the rights panel.
+struct PanelEnrolment {
+    kind: Kind,
+    person: Name,
+    seat: Slot,
+}
+
+/// Lists the enrolled keys of the rights panel. Each of the 7 seats belongs to at most one person.
+fn panel_keys(store: &dyn ReadStore) -> Result<Vec<PanelEnrolment>, StoreError> {
     let mut keys = Vec::new();
     for kind in PANEL {
         for (_, value) in store.scan_prefix(ENROLMENTS, &[kind as u8], ENROLLED_OF_A_KIND)? {
             if let Enrolled::Panel { name, seat, .. } = parse(ENROLMENTS, &value)? {
-                keys.push((kind, name, seat));
+                keys.push(PanelEnrolment {
+                    kind,
+                    person: name,
+                    seat,
+                });
             }
         }
     }
@@ -107,7 +117,7 @@ fn panel_keys(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreErr
 pub(crate) fn panel_seats(store: &dyn ReadStore) -> Result<usize, StoreError> {
     let seats: BTreeSet<Slot> = panel_keys(store)?
         .into_iter()
-        .map(|(.., seat)| seat)
+        .map(|enrolment| enrolment.seat)
         .collect();
     Ok(seats.len())
 }
@@ -130,15 +140,17 @@ pub(crate) fn panel_seat(
 /// Checks that no other person has the seat, and that this person's other key is not enrolled for a
 /// different seat.
 fn check_seat(machine: &Machine<'_>, kind: Kind, name: &Name, seat: Slot) -> Result<(), Stop> {
-    let conflicts = |(enrolled_kind, person, taken): &(Kind, Name, Slot)| {
-        if person == name {
-            *enrolled_kind != kind && *taken != seat
+    let conflicts = |other: &PanelEnrolment| {
+        if other.person == *name {
+            other.kind != kind && other.seat != seat
         } else {
-            *taken == seat
+            other.seat == seat
         }
     };
     match panel_keys(machine.reader())?.into_iter().find(conflicts) {
-        Some((_, person, seat)) => Err(EnrolmentRejection::Seat { person, seat }.into()),
+        Some(PanelEnrolment { person, seat, .. }) => {
+            Err(EnrolmentRejection::Seat { person, seat }.into())
+        }
         None => Ok(()),
     }
 }

@@ -37,6 +37,8 @@ pub(crate) fn follow_root(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let mut keys = schedule(machine.reader())?;
     let known = keys.len();
 
+    // Later keys are numbered from 2, and are scheduled without gaps. Each is added with the latest
+    // possible start, because `bring_forward` only moves a start to an earlier minute.
     for key in agreed {
         if usize::from(key.number) == keys.len() + 2 && key.number <= KEYS {
             keys.push(ScheduledKey::new(key, Minute(u32::MAX)));

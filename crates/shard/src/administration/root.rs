@@ -86,9 +86,10 @@ pub(crate) fn publish(
     let is_valid = names_this_log(machine, roster)
         && roster.signers.is_bounded()
         && extended.later_keys().is_ok();
-    let member = occupant_key(machine, role, slot)?
-        .filter(|member| is_valid && extended.verify(member).is_ok())
-        .ok_or(SignerRejection::Roster { role, slot })?;
+    let member = match occupant_key(machine, role, slot)? {
+        Some(member) if is_valid && extended.verify(&member).is_ok() => member,
+        _ => return Err(SignerRejection::Roster { role, slot }.into()),
+    };
 
     let known = current_signer_roster(machine, role, slot)?;
     if known.is_some_and(|known| known != *roster && known.issued_at >= roster.issued_at)

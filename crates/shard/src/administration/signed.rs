@@ -149,6 +149,7 @@ impl VerifiedSignature {
 
 /// Adds a key to the table of used signatures, and deletes some that have expired.
 pub(super) fn mark_used(machine: &mut Machine<'_>, used: &[u8]) -> Result<(), StoreError> {
+    // Each key starts with its expiry in big-endian order, so expired signatures sort first.
     let now = machine.stamp.0.to_be_bytes();
     let oldest = machine
         .reader()

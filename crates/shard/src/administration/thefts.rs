@@ -68,7 +68,9 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
         return Ok(Outcome::Accepted);
     }
 
-    let first = proposals.iter().position(|first| first.theft == theft);
+    let first = proposals
+        .iter()
+        .position(|proposal| proposal.theft == theft);
     if first.is_none() && own().count() >= PROPOSALS_PER_OPERATOR {
         let limit = PROPOSALS_PER_OPERATOR;
         return Err(ChangeRejection::TooMany { limit }.into());

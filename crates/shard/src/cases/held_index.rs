@@ -39,8 +39,8 @@ pub(crate) fn note_requests(machine: &mut Machine<'_>, noted: u32) -> Result<u32
         };
         from = last.clone();
 
-        for (_, rd) in rows {
-            let row: RequestRow = read_required(machine.reader(), REQUESTS, &rd)?;
+        for (_, request_id) in rows {
+            let row: RequestRow = read_required(machine.reader(), REQUESTS, &request_id)?;
             if !request_holds(&row, machine.deletion_time()) {
                 continue;
             }

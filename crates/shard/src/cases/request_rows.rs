@@ -15,9 +15,9 @@ use crate::view::RequestState;
 /// Reads a request's row as it is stored.
 pub(crate) fn load(
     store: &dyn ReadStore,
-    rd: &RequestId,
+    request_id: &RequestId,
 ) -> Result<Option<RequestRow>, StoreError> {
-    read(store, REQUESTS, &rd.0)
+    read(store, REQUESTS, &request_id.0)
 }
 
 /// Returns whether `name` entered a request or hold, or is the service that submitted it for
@@ -89,8 +89,8 @@ pub fn kept_by_requests(
     };
 
     let mut kept = Vec::new();
-    for (_, rd) in &rows {
-        let row: RequestRow = read_required(store, REQUESTS, rd)?;
+    for (_, request_id) in &rows {
+        let row: RequestRow = read_required(store, REQUESTS, request_id)?;
         if request_holds(&row, now) {
             let id = Digest(row.request.id().0);
             let scope = row.request.scope;

@@ -36,7 +36,7 @@ impl CommandBody {
             Self::ReportEndings { endings, .. } | Self::KeepEndings { endings, .. }
                 if endings
                     .iter()
-                    .any(|it| matches!(it.kind, EndingKind::KeptUntil(..))) =>
+                    .any(|ending| matches!(ending.kind, EndingKind::KeptUntil(..))) =>
             {
                 Feature::EarlierCustodies
             }
