@@ -185,7 +185,7 @@ impl Search<'_> {
             let partition = 0;
             let sid = row.sid;
             let block = SEARCH_BLOCK;
-            let place = RecordPosition {
+            let record_position = RecordPosition {
                 partition,
                 sid,
                 block,
@@ -202,7 +202,7 @@ impl Search<'_> {
                 position,
                 input,
             };
-            self.found.insert(place, (entry, category));
+            self.found.insert(record_position, (entry, category));
         }
 
         Ok(())
@@ -376,9 +376,14 @@ pub(super) fn ciphertexts(
     Ok(records)
 }
 
-/// A record that a search has matched: the index of the selection entry that matched it, and the
-/// record's key period and position.
-type Match = (u32, u32, Position);
+/// A record that a search has matched.
+#[derive(Clone, Copy)]
+struct Match {
+    /// The index of the selection entry that matched the record.
+    index: u32,
+    period: u32,
+    position: Position,
+}
 
 /// The event that a matching record states. A result has one record for each event.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -488,7 +493,11 @@ pub(crate) fn records_of_tokens(
                     let person = (searched.label.subject, record.subject);
                     let copies = people.entry(person).or_default().entry(event).or_default();
                     if is_upgraded || copies.is_empty() {
-                        copies.push((*index, entry.period, *position));
+                        copies.push(Match {
+                            index: *index,
+                            period: entry.period,
+                            position: *position,
+                        });
                     }
                 }
             }
@@ -510,9 +519,7 @@ pub(crate) fn records_of_tokens(
             break;
         }
 
-        let places = copies
-            .iter()
-            .map(|(_, period, position)| (*period, *position));
+        let places = copies.iter().map(|copy| (copy.period, copy.position));
         let matched = copies[choose_match(store, places)?];
         let record = load_matching_record(store, &mut reader, matched)?;
         bytes += RECORD_BYTES + record.header.to_bytes().len();
@@ -537,15 +544,19 @@ fn is_asked(scope: &[ScopeLine], searched: &Label, record: &SealedRecord) -> boo
 fn load_matching_record(
     store: &dyn ReadStore,
     reader: &mut RecordReader<'_>,
-    (index, period, at): Match,
+    Match {
+        index,
+        period,
+        position,
+    }: Match,
 ) -> Result<RecordOfToken, StoreError> {
-    let (record, place) = reader.read(period, at)?;
-    let label = record.label(place, at.index);
-    let proof = Prover::default().prove(reader, period, at)?;
-    let (manifest, _) = reader.block(period, at)?;
+    let (record, block_place) = reader.read(period, position)?;
+    let label = record.label(block_place, position.index);
+    let proof = Prover::default().prove(reader, period, position)?;
+    let (manifest, _) = reader.block(period, position)?;
     Ok(RecordOfToken {
         index,
-        header: load_header(store, period, at.session)?,
+        header: load_header(store, period, position.session)?,
         manifest: manifest.manifest.clone(),
         signature: manifest.signature,
         label,

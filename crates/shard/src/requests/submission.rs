@@ -329,8 +329,8 @@ fn store_request(
     let number = machine.state.requests;
 
     let mut rosters = Vec::new();
-    for number in &found.periods {
-        let period = period(machine.reader(), *number)?;
+    for period_number in &found.periods {
+        let period = period(machine.reader(), *period_number)?;
         let certificate = period.certificate_number;
         let roster = rosters::number_at(machine.reader(), certificate, machine.stamp)?;
         rosters.push((period.certificate, roster));

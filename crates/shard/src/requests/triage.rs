@@ -63,8 +63,9 @@ pub(crate) fn assess(
     check_member(machine, &case, &assessment)?;
 
     let leaf_index = machine.log(LeafContent::Assessment(assessment))?;
-    let seat = |said: &LoggedAssessment| (said.assessment.role, said.assessment.slot);
-    case.assessments.retain(|said| seat(said) != (role, slot));
+    let assessor = |said: &LoggedAssessment| (said.assessment.role, said.assessment.slot);
+    case.assessments
+        .retain(|said| assessor(said) != (role, slot));
     case.assessments.push(LoggedAssessment {
         assessment,
         turn,
@@ -88,9 +89,9 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
 
     let role = assessment.role;
     let slot = assessment.slot;
-    let is_same_seat =
+    let is_same_assessor =
         |said: &&LoggedAssessment| (said.assessment.role, said.assessment.slot) == (role, slot);
-    if let Some(known) = case.assessments.iter().find(is_same_seat) {
+    if let Some(known) = case.assessments.iter().find(is_same_assessor) {
         return Ok(case_outcome(known.leaf_index, &row));
     }
 

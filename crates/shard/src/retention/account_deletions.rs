@@ -29,12 +29,12 @@ type Around = (Option<Minute>, Option<Minute>);
 pub fn account_deletions(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
-    places: &[RecordPosition],
+    positions: &[RecordPosition],
 ) -> Result<Vec<Around>, StoreError> {
     let mut known = BTreeMap::new();
     let mut found = Vec::new();
-    for place in places.iter().take(PAGE) {
-        let record = find_listed(store, place)?.and_then(|(subject, record)| {
+    for position in positions.iter().take(PAGE) {
+        let record = find_listed(store, position)?.and_then(|(subject, record)| {
             let lines = request.scope.iter().filter(|line| line.subject == subject);
             Some((subject, record.time(), lines.map(|line| line.from).min()?))
         });

@@ -148,23 +148,34 @@ fn next_sweep_at(
     }
 }
 
-/// Returns, for every period with records, the time of its next sweep, its number and its
-/// statistics.
+/// The next sweep of one key period.
+struct ScheduledSweep {
+    due: Timestamp,
+    period: u32,
+    statistics: PeriodStatistics,
+}
+
+/// Returns the next sweep of every period with records. If numbers stay while they are in use,
+/// lasting periods are left out.
 fn sweep_schedule(
     store: &dyn ReadStore,
     terms: &RetentionTerms,
-) -> Result<Vec<(Timestamp, u32, PeriodStatistics)>, StoreError> {
-    let mut turns = Vec::new();
+) -> Result<Vec<ScheduledSweep>, StoreError> {
+    let mut schedule = Vec::new();
     for (period, statistics) in statistics(store)? {
         if terms.keeps_numbers_in_use && certificates::period(store, period)?.is_lasting() {
             continue;
         }
         let swept: Option<SweptRow> = read(store, SWEPT, &period.to_be_bytes())?;
         let has_grown = sweep_queue::load(store, period)?.is_some_and(|state| state.has_grown);
-        let turn = next_sweep_at(terms, &statistics, swept.as_ref(), has_grown);
-        turns.push((turn, period, statistics));
+        let due = next_sweep_at(terms, &statistics, swept.as_ref(), has_grown);
+        schedule.push(ScheduledSweep {
+            due,
+            period,
+            statistics,
+        });
     }
-    Ok(turns)
+    Ok(schedule)
 }
 
 /// Returns the status of retention at `now`.
@@ -192,11 +203,14 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
 
     let now = deletion_time(store, now)?;
     view.due_since = checks::due_since(store, &terms, now)?;
-    for (turn, period, statistics) in sweep_schedule(store, &terms)? {
-        if turn <= now {
-            let late = late_records::count(store, period)?;
-            view.unswept += statistics.records.saturating_sub(late.records);
-            view.due_since = Some(view.due_since.map_or(turn, |since| since.min(turn)));
+    for sweep in sweep_schedule(store, &terms)? {
+        if sweep.due <= now {
+            let late = late_records::count(store, sweep.period)?;
+            view.unswept += sweep.statistics.records.saturating_sub(late.records);
+            view.due_since = Some(
+                view.due_since
+                    .map_or(sweep.due, |since| since.min(sweep.due)),
+            );
         }
     }
 
@@ -313,8 +327,8 @@ fn end_older_numbers(
         .plus(LOG_INTERVAL.max(RECHECK_GROWN));
     let due: BTreeSet<u32> = sweep_schedule(machine.reader(), terms)?
         .into_iter()
-        .filter(|(turn, ..)| *turn <= soon)
-        .map(|(_, period, _)| period)
+        .filter(|sweep| sweep.due <= soon)
+        .map(|sweep| sweep.period)
         .collect();
     endings::after_deletion(machine, deleted, |period| due.contains(&period))
 }
@@ -357,10 +371,10 @@ fn next_pass(machine: &Machine<'_>, terms: RetentionTerms) -> Result<Option<Pass
     let now = machine.deletion_time();
     let first = sweep_schedule(machine.reader(), &terms)?
         .into_iter()
-        .filter(|(turn, ..)| *turn <= now)
-        .min_by_key(|(turn, period, _)| (*turn, *period));
-    Ok(first.map(|(_, period, _)| Pass {
-        period,
+        .filter(|sweep| sweep.due <= now)
+        .min_by_key(|sweep| (sweep.due, sweep.period));
+    Ok(first.map(|sweep| Pass {
+        period: sweep.period,
         terms,
         after: None,
         next: NEVER,

@@ -91,6 +91,8 @@ fn next_batch(
         for row in rows_between(store, sessions(period), first_session, None, PAGE) {
             let (number, row) = row?;
             let session: SessionRow = parse(sessions(period), &row)?;
+
+            // This bound sorts after the key of every record in the session.
             let end = [&number[..], &[u8::MAX; 5]].concat();
             if end <= last || is_over_before(session.expires_at, filter) {
                 continue;

@@ -229,6 +229,7 @@ impl RecordCounter<'_> {
                 continue;
             }
 
+            // This bound sorts after the key of every block in the session.
             let end = [&number[..], &[u8::MAX; 3]].concat();
             for row in rows_between(self.store, manifests(period), number, Some(end), PAGE) {
                 let (key, row) = row?;

@@ -172,16 +172,16 @@ impl Lifetimes {
 /// Returns the record at a position with its subject, if this partition has it.
 pub(super) fn find_listed(
     store: &dyn ReadStore,
-    place: &RecordPosition,
+    record_position: &RecordPosition,
 ) -> Result<Option<(SubjectPseudonym, ListedRecord)>, StoreError> {
-    let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
+    let Some((period, session)) = sessions::locate_session(store, &record_position.sid)? else {
         return Ok(None);
     };
 
     let position = Position {
         session,
-        block: place.block,
-        index: place.index,
+        block: record_position.block,
+        index: record_position.index,
     };
     let Some(record) = record_at(store, (period, position))? else {
         return Ok(None);
@@ -207,7 +207,7 @@ pub(super) fn find_listed(
 pub fn kept_by_policy(
     store: &dyn ReadStore,
     request: &DisclosureRequest,
-    places: &[RecordPosition],
+    positions: &[RecordPosition],
     now: Timestamp,
 ) -> Result<Option<Vec<bool>>, StoreError> {
     let Ok(terms) = known_terms(store, now)? else {
@@ -219,8 +219,8 @@ pub fn kept_by_policy(
         lifetimes.push((line.subject, Lifetimes::read(store, terms, &line.subject)?));
     }
 
-    let is_kept = |place: &RecordPosition| -> Result<bool, StoreError> {
-        let Some((owner, listed)) = find_listed(store, place)? else {
+    let is_kept = |position: &RecordPosition| -> Result<bool, StoreError> {
+        let Some((owner, listed)) = find_listed(store, position)? else {
             return Ok(false);
         };
         lifetimes
@@ -231,7 +231,7 @@ pub fn kept_by_policy(
             })
     };
 
-    places
+    positions
         .iter()
         .take(PAGE)
         .map(is_kept)
