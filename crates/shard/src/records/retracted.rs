@@ -120,6 +120,7 @@ impl Retracted {
         minute: Minute,
         place: Place,
     ) -> Result<bool, StoreError> {
+        // Check the label first, because the time of storing may need a read of the manifest.
         let mut filters = self.list.iter().map(|known| &known.filter);
         if !filters.any(|filter| filter.has_label(kind, minute)) {
             return Ok(false);

@@ -301,7 +301,7 @@ pub fn view(
     let mut contradictions = Vec::new();
 
     for role in Role::ALL {
-        let (ok, complained) = &answers[usize::from(role.code()) - 1];
+        let RoleAnswers { ok, complained } = &answers[usize::from(role.code()) - 1];
         for slot in period.threshold(role).slots() {
             match (ok.contains(slot), complained.contains(slot)) {
                 (true, false) => oks.push((role, slot)),
@@ -330,18 +330,25 @@ pub fn view(
     }))
 }
 
+/// The slots of one role that have answered a session's header. A slot can be in both masks.
+#[derive(Clone, Copy, Default)]
+struct RoleAnswers {
+    ok: SlotMask,
+    complained: SlotMask,
+}
+
 /// Reads, for each role, the slots that said ok and the slots that complained.
 fn read_answers(
     store: &dyn ReadStore,
     period_number: u32,
     number: u32,
-) -> Result<[(SlotMask, SlotMask); 2], StoreError> {
+) -> Result<[RoleAnswers; 2], StoreError> {
     let table = answers(period_number);
-    let mut masks = [(SlotMask::default(), SlotMask::default()); 2];
+    let mut masks = [RoleAnswers::default(); 2];
     // There are at most 14 approvers, with two verdicts each.
     for (_, value) in store.scan_prefix(table, &number.to_be_bytes(), 28)? {
         let answer = SessionAcknowledgement::from_bytes(&value).map_err(|_| corrupt(table))?;
-        let (ok, complained) = &mut masks[usize::from(answer.role.code()) - 1];
+        let RoleAnswers { ok, complained } = &mut masks[usize::from(answer.role.code()) - 1];
         let mask = match answer.verdict {
             Verdict::Ok => ok,
             Verdict::Complaint => complained,
@@ -353,8 +360,8 @@ fn read_answers(
 
 /// Derives a session's state from the approvers that have accepted its keys
 /// (docs/explanation/cryptography.md section 5). It is confirmed once one more than a quorum of
-/// each committee, or the whole committee, has accepted. It is degraded with only a quorum after 10
-/// s, and failed with fewer after 60 s.
+/// each committee, or the whole committee, has accepted. It is degraded with only a quorum after
+/// 10 s, and failed with fewer after 60 s.
 fn session_state(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> SessionState {
     let count = |role: Role| {
         oks.iter()

@@ -73,7 +73,10 @@ pub(crate) fn awaited_parties(
     };
 
     let may_owe_notice = matches!(row.state, State::Disclosed | State::Delivered) && !is_search;
-    if let Some(case) = case.filter(|case| may_owe_notice && case.notice.is_secret(now)) {
+    if let Some(case) = case
+        && may_owe_notice
+        && case.notice.is_secret(now)
+    {
         awaited.push(Awaited::Secrecy(case.notice.secret_until));
     }
     if !row.state.is_end() {

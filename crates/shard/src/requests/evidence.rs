@@ -1,7 +1,7 @@
 //! Reads a selection in pages: as evidence for approvers to check, or as ciphertexts for the
 //! recipient to open.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::block::{BorrowedRecord, LeafHasher, SealedRecord};
 use bailiwick_envelope::evidence::{
@@ -76,7 +76,7 @@ pub(crate) fn page(
 ) -> Result<Evidence, StoreError> {
     let mut reader = RecordReader::new(store, shard);
     let mut prover = Prover::default();
-    let mut sessions = BTreeMap::new();
+    let mut sessions = BTreeSet::new();
     let mut blocks = BTreeMap::new();
     let mut page = Vec::new();
     let mut headers = Vec::new();
@@ -97,7 +97,7 @@ pub(crate) fn page(
                 signature: manifest.signature,
             });
 
-        if sessions.insert(place.sid, ()).is_none() {
+        if sessions.insert(place.sid) {
             let header = load_header(store, period, at.session)?;
             bytes += header.to_bytes().len();
             headers.push(header);

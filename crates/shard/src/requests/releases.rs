@@ -39,7 +39,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
     let known = row
         .releases
         .iter()
-        .find(|(r, s, _)| (*r, *s) == (role, slot));
+        .find(|(seat_role, seat_slot, _)| (*seat_role, *seat_slot) == (role, slot));
     if let Some((_, _, leaf_index)) = known {
         return Ok(Outcome::ReleaseLogged {
             leaf_index: *leaf_index,
@@ -59,13 +59,18 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
 /// Updates an approved request's state from its members' releases and refusals. `may_fail` is false
 /// where the result must match earlier builds, which have no `Failed` state.
 pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], may_fail: bool) {
-    let released = |role: Role| row.releases.iter().filter(|(r, _, _)| *r == role).count();
+    let released = |role: Role| {
+        row.releases
+            .iter()
+            .filter(|(seat_role, _, _)| *seat_role == role)
+            .count()
+    };
     let refused = |role: Role| {
         // A member that has released since it refused has changed its answer.
         let has_released = |known: &MemberRefusal| {
-            row.releases
-                .iter()
-                .any(|(r, s, _)| (*r, *s) == (known.role, known.slot))
+            row.releases.iter().any(|(seat_role, seat_slot, _)| {
+                (*seat_role, *seat_slot) == (known.role, known.slot)
+            })
         };
 
         row.member_refusals

@@ -62,7 +62,7 @@ pub(crate) fn spans(
             continue;
         };
 
-        let of_subject = match known.entry(record.subject) {
+        let subject_spans = match known.entry(record.subject) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(stated_spans(
                 store,
@@ -72,7 +72,11 @@ pub(crate) fn spans(
                 span_use,
             )?),
         };
-        spans.push(of_subject.get(&(period, position)).map(|(span, _)| *span));
+        spans.push(
+            subject_spans
+                .get(&(period, position))
+                .map(|(span, _)| *span),
+        );
     }
 
     Ok(spans)
@@ -135,7 +139,8 @@ pub(crate) fn links(
         {
             let is_first =
                 phone.row().tag == first.row().tag && stated.get(&first.place()) == Some(own);
-            found.push(NumberLink::new(id, own.0, earlier.filter(|_| is_first)));
+            let continued = if is_first { earlier } else { None };
+            found.push(NumberLink::new(id, own.0, continued));
         }
     }
 

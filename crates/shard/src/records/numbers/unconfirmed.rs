@@ -115,7 +115,8 @@ pub(super) fn add(
     let place = queue_key(subject, report);
     machine.store.put(UNCONFIRMED_QUEUE, &place, &subject.0)?;
     QueueRow::change(machine, |queue| {
-        (queue.count, queue.newest) = (queue.count + 1, report.stored_at);
+        queue.count += 1;
+        queue.newest = report.stored_at;
     })
 }
 
@@ -145,6 +146,8 @@ pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outc
 
     let acceptance = EndingAcceptance::new(by.clone(), until);
     let leaf = machine.log(acceptance.leaf())?;
+
+    // The key inverts the leaf's index, so that a scan returns the newest acceptance first.
     write(
         machine.store,
         ENDING_ACCEPTANCES,
@@ -157,12 +160,11 @@ pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outc
         proposals.retain(|_, (_, at)| now < at.plus(CONFIRM_WITHIN));
         proposals.insert(by, (until, now));
 
-        if proposals
+        let agreeing_operators = proposals
             .values()
             .filter(|(time, _)| *time == until)
-            .count()
-            > 1
-        {
+            .count();
+        if agreeing_operators > 1 {
             proposals.retain(|_, (time, _)| *time != until);
             queue.accepted_until = queue.accepted_until.max(until);
         }
