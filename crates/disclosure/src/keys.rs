@@ -36,14 +36,23 @@ const SEED: usize = 32;
 pub struct DraftKeys {
     documents: DecapsulationKey,
     periods: Vec<DecapsulationKey>,
-    public: (EncapsulationKey, Vec<EncapsulationKey>),
+    public: PublicKeys,
+}
+
+/// The public keys that belong to a draft's private keys.
+struct PublicKeys {
+    documents: EncapsulationKey,
+    periods: Vec<EncapsulationKey>,
 }
 
 impl DraftKeys {
     fn from_keys(documents: DecapsulationKey, periods: Vec<DecapsulationKey>) -> Self {
         let publics = periods.iter().map(DecapsulationKey::encapsulation_key);
         Self {
-            public: (documents.encapsulation_key(), publics.collect()),
+            public: PublicKeys {
+                documents: documents.encapsulation_key(),
+                periods: publics.collect(),
+            },
             documents,
             periods,
         }
@@ -75,6 +84,7 @@ impl DraftKeys {
     /// Returns the private keys, 32 bytes each, with the documents key first. The driver must wrap
     /// and persist them before it offers the public keys.
     pub fn to_bytes(&self) -> Zeroizing<Vec<u8>> {
+        // Allocate the full size at once. A buffer that grew could leave unzeroed keys behind.
         let mut bytes = Zeroizing::new(Vec::with_capacity(SEED * (1 + self.periods.len())));
         bytes.extend_from_slice(&*self.documents.to_bytes());
         for key in &self.periods {
@@ -85,12 +95,12 @@ impl DraftKeys {
 
     /// Returns the public key that orders' documents are sealed to.
     pub fn documents_key(&self) -> &EncapsulationKey {
-        &self.public.0
+        &self.public.documents
     }
 
     /// Returns whether a certificate's entry has exactly these keys.
     pub fn matches_member(&self, member: &Member) -> bool {
-        member.documents == self.public.0 && member.periods == self.public.1
+        member.documents == self.public.documents && member.periods == self.public.periods
     }
 }
 
@@ -285,8 +295,8 @@ impl MemberKeys {
                 .iter()
                 .map(|reviewer| reviewer.key)
                 .collect(),
-            documents: keys.public.0.clone(),
-            periods: keys.public.1.clone(),
+            documents: keys.public.documents.clone(),
+            periods: keys.public.periods.clone(),
         };
         Ok((seat.role, member))
     }
@@ -375,8 +385,7 @@ impl MemberKeys {
                 self.insert(body.jurisdiction, kid, key);
             }
         }
-        let place = (body.jurisdiction, certificate.id());
-        self.documents.insert(place, keys.documents);
+        self.insert_documents(body.jurisdiction, certificate.id(), keys.documents);
         Ok(())
     }
 

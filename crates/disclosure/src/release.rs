@@ -189,7 +189,7 @@ impl ApprovableRelease {
                 own_releases.find(|release| release.intent == self.intent)
             });
 
-        let kid = self.sources.values().map(|(kid, _)| *kid).min();
+        let kid = self.sources.values().map(|session| session.kid).min();
         let (None, Some(leaf), Some(kid)) = (&self.prepared_partial, leaf, kid) else {
             return false;
         };
@@ -219,8 +219,8 @@ impl ApprovableRelease {
     fn take_sources(&mut self, keys: &MemberKeys) -> Result<ShareSources, ReleaseError> {
         let jurisdiction = self.checks.checkpoint.reference().jurisdiction;
         let sources = std::mem::take(&mut self.sources);
-        let is_held = |(kid, source): &(KeyId, ShareSource)| match source {
-            ShareSource::Part(_) => keys.has_period_key(jurisdiction, *kid),
+        let is_held = |session: &SessionSource| match &session.source {
+            ShareSource::Part(_) => keys.has_period_key(jurisdiction, session.kid),
             ShareSource::Capsules(_) => true,
         };
         if sources.values().all(is_held) {
@@ -233,11 +233,14 @@ impl ApprovableRelease {
 
     /// Returns the holds whose capsules provide values, each with the period of its records.
     fn capsules_used(&self) -> BTreeSet<(HoldId, KeyId)> {
-        let hold_of = |record: &VerifiedRecord| match self.sources.get(&record.position.sid)? {
-            (_, ShareSource::Part(_)) => None,
-            (kid, ShareSource::Capsules(_)) => {
-                let (hold, ..) = self.stored_material.capsules.find(*kid, record.x)?;
-                Some((hold, *kid))
+        let hold_of = |record: &VerifiedRecord| {
+            let SessionSource { kid, source } = self.sources.get(&record.position.sid)?;
+            match source {
+                ShareSource::Part(_) => None,
+                ShareSource::Capsules(_) => {
+                    let (hold, ..) = self.stored_material.capsules.find(*kid, record.x)?;
+                    Some((hold, *kid))
+                }
             }
         };
         self.checks
@@ -344,7 +347,14 @@ pub struct ReleaseOrder {
 
 /// For each session, its key period and where the approver's shares come from: its part of the
 /// session, or capsules.
-type ShareSources = BTreeMap<SessionId, (KeyId, ShareSource)>;
+type ShareSources = BTreeMap<SessionId, SessionSource>;
+
+/// One session's key period, and the source of the approver's shares for its records.
+#[derive(Debug)]
+struct SessionSource {
+    kid: KeyId,
+    source: ShareSource,
+}
 
 /// The source of the approver's shares for one session's records.
 #[derive(Debug)]
@@ -415,7 +425,8 @@ impl ReleaseOrder {
             |record: &(u32, &VerifiedRecord)| (record.1.position.sid, record.1.position.block);
         for block in records.chunk_by(|a, b| block_of(a) == block_of(b)) {
             let (sid, number) = block_of(&block[0]);
-            let (kid, source) = sources.get_mut(&sid).ok_or(ReleaseError::Part(sid))?;
+            let SessionSource { kid, source } =
+                sources.get_mut(&sid).ok_or(ReleaseError::Part(sid))?;
             for piece in block.chunks(PARTIAL_CHUNK_RECORDS) {
                 let inputs: Vec<(u32, Digest)> = piece
                     .iter()
@@ -446,21 +457,20 @@ impl ReleaseOrder {
         now: Timestamp,
     ) -> Result<SealedRelease, ReleaseError> {
         let approvable = &self.approvable;
-        let is_opened =
-            |(_, source): &&(KeyId, ShareSource)| matches!(source, ShareSource::Part(_));
+        let is_opened = |session: &&SessionSource| matches!(session.source, ShareSource::Part(_));
         let opened = approvable.sources.values().filter(is_opened);
-        let under = ReleasePremises {
+        let premises = ReleasePremises {
             request: approvable.request().request().clone(),
             intent: *approvable.intent(),
             policy: approvable.policy().clone(),
             leaf_index: self.logged.leaf_index(),
             ends: approvable.labels().period_erasure_times(),
-            opened: opened.map(|(kid, _)| *kid).collect(),
+            opened: opened.map(|session| session.kid).collect(),
             capsules: approvable.capsules_used(),
             sealed_at: now,
         };
         let partials = self.execute(keys, rng)?;
-        Ok(SealedRelease::new(under, partials))
+        Ok(SealedRelease::new(premises, partials))
     }
 
     /// Reads from capsules the values of records whose keys are destroyed. Each input is a record's
@@ -520,12 +530,13 @@ impl Checks {
             certificate.is_some_and(is_successor) && keys.has_period_key(jurisdiction, session.kid)
         });
 
-        let before = |(sid, session): (&SessionId, &SessionEvidence)| PredecessorSession {
-            sid: *sid,
-            kid: session.kid,
-            shard: session.header.body().shard,
-        };
-        dealt.map(before).collect()
+        let predecessor_session =
+            |(sid, session): (&SessionId, &SessionEvidence)| PredecessorSession {
+                sid: *sid,
+                kid: session.kid,
+                shard: session.header.body().shard,
+            };
+        dealt.map(predecessor_session).collect()
     }
 
     /// Opens the member's part of every session, and checks every commitment. If a period's key is
@@ -552,14 +563,16 @@ impl Checks {
                 .ok_or(ReleaseError::Part(*sid))?;
 
             let Some(key) = keys.period_key(jurisdiction, *kid) else {
-                let mut records = self.labels.records().iter();
-                let in_session = |record: &&VerifiedRecord| record.position.sid == *sid;
-                if records.any(|r| in_session(&r) && material.capsules.find(*kid, r.x).is_none()) {
+                let lacks_capsule = |record: &VerifiedRecord| {
+                    record.position.sid == *sid && material.capsules.find(*kid, record.x).is_none()
+                };
+                if self.labels.records().iter().any(lacks_capsule) {
                     return Err(ReleaseError::NoKey(*kid));
                 }
 
                 let threshold = certificate.body().committee(seat.role).threshold;
-                parts.insert(*sid, (*kid, ShareSource::Capsules(threshold)));
+                let source = ShareSource::Capsules(threshold);
+                parts.insert(*sid, SessionSource { kid: *kid, source });
                 continue;
             };
 
@@ -574,7 +587,8 @@ impl Checks {
             };
 
             let part = part.map_err(|_| ReleaseError::Part(*sid))?;
-            parts.insert(*sid, (*kid, ShareSource::Part(part)));
+            let source = ShareSource::Part(part);
+            parts.insert(*sid, SessionSource { kid: *kid, source });
         }
 
         Ok(parts)
@@ -588,8 +602,16 @@ struct Chunks<'a> {
     /// The partial that was prepared in advance, if any.
     prepared_partial: Option<Box<PreparedPartial>>,
     keys: &'a MemberKeys,
-    open: BTreeMap<KeyId, (u32, Vec<RecordValues>)>,
+    open: BTreeMap<KeyId, OpenChunk>,
     sealed: Vec<SealedPartial>,
+}
+
+/// A key period's unfinished chunk.
+#[derive(Default)]
+struct OpenChunk {
+    /// The chunk's number within its period, counted from 0.
+    number: u32,
+    records: Vec<RecordValues>,
 }
 
 impl<'a> Chunks<'a> {
@@ -614,7 +636,7 @@ impl<'a> Chunks<'a> {
         rng: &mut impl CryptoRng,
     ) -> Result<(), ReleaseError> {
         for value in values {
-            let (_, records) = self.open.entry(kid).or_default();
+            let records = &mut self.open.entry(kid).or_default().records;
             records.push(value);
             if records.len() == PARTIAL_CHUNK_RECORDS {
                 self.seal(kid, rng)?;
@@ -624,8 +646,8 @@ impl<'a> Chunks<'a> {
     }
 
     fn seal(&mut self, kid: KeyId, rng: &mut impl CryptoRng) -> Result<(), ReleaseError> {
-        let (chunk, records) = self.open.entry(kid).or_default();
-        let records = std::mem::take(records);
+        let chunk = self.open.entry(kid).or_default();
+        let records = std::mem::take(&mut chunk.records);
         let approvable = &self.order.approvable;
         let roster = approvable
             .quorum()
@@ -640,14 +662,14 @@ impl<'a> Chunks<'a> {
                 kid,
                 role: approvable.seat.role,
                 slot: approvable.seat.slot,
-                chunk: *chunk,
+                chunk: chunk.number,
             },
             selection: approvable.checks.selection.id(),
             roster,
             records,
         };
 
-        *chunk += 1;
+        chunk.number += 1;
         let recipient = &approvable.request().request().recipient.key;
         let prepared = self
             .prepared_partial
@@ -666,7 +688,7 @@ impl<'a> Chunks<'a> {
         let unfinished: Vec<KeyId> = self
             .open
             .iter()
-            .filter(|(_, (_, records))| !records.is_empty())
+            .filter(|(_, chunk)| !chunk.records.is_empty())
             .map(|(kid, _)| *kid)
             .collect();
         for kid in unfinished {

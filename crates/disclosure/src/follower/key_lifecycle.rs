@@ -450,7 +450,7 @@ impl KeyLifecycle {
         let is_stated = !self.capsules.statements_for_period(kid).is_empty();
         let roster = is_stated.then(|| self.roster(certificate).0);
 
-        let coverages = closed.holds.iter().map(|held| match &roster {
+        let coverage_of = |held: &HeldInPeriod| match &roster {
             Some(roster) if held.lists_records() => {
                 let statements: Vec<_> = self
                     .capsules
@@ -461,10 +461,13 @@ impl KeyLifecycle {
                 HoldCoverage::of(held.hold, kid, summary, &statements, roster)
             }
             _ => kept_by_nobody(held.hold),
-        });
+        };
 
-        let unnamed = (closed.others > 0).then_some(HoldId([0; 32]));
-        coverages.chain(unnamed.map(kept_by_nobody)).collect()
+        let mut coverages: Vec<HoldCoverage> = closed.holds.iter().map(coverage_of).collect();
+        if closed.others > 0 {
+            coverages.push(kept_by_nobody(HoldId([0; 32])));
+        }
+        coverages
     }
 
     /// Returns a period's logged attestations, unverified, for `shred_status`.

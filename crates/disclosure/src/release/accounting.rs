@@ -356,15 +356,22 @@ pub struct Accounts {
 #[cfg(feature = "full")]
 type MemberIdentity = (Seat, IdentityKey);
 
-/// The logged releases and delivery of one request. Each approver's release, and the recipient's
-/// acknowledgement of delivery, is stored as its leaf index and its number of records.
+/// The number of records that a release or a delivery states, with the index of its leaf.
+#[cfg(feature = "full")]
+#[derive(Clone, Copy)]
+struct LoggedCount {
+    leaf: u64,
+    count: u32,
+}
+
+/// The logged releases and delivery of one request.
 #[cfg(feature = "full")]
 #[derive(Default)]
 struct RequestActivity {
-    releases: BTreeMap<MemberIdentity, (u64, u32)>,
+    releases: BTreeMap<MemberIdentity, LoggedCount>,
     /// The certificates whose thresholds apply.
     involved: InvolvedCertificates,
-    delivery: Option<(u64, u32)>,
+    delivery: Option<LoggedCount>,
 }
 
 /// Returns the requests in an audit log that are searches, and so open no record.
@@ -446,10 +453,10 @@ pub fn reconcile(
                 let activity = requests.entry(intent.request).or_default();
 
                 // The same intent logged again is the same release.
-                activity
-                    .releases
-                    .entry(member)
-                    .or_insert((*index, intent.count));
+                activity.releases.entry(member).or_insert(LoggedCount {
+                    leaf: *index,
+                    count: intent.count,
+                });
             }
             LeafContent::Decision(approval) => {
                 let activity = requests.entry(approval.statement.request).or_default();
@@ -457,7 +464,10 @@ pub fn reconcile(
             }
             LeafContent::Delivery { request, count } => {
                 let activity = requests.entry(*request).or_default();
-                activity.delivery = Some((*index, *count));
+                activity.delivery = Some(LoggedCount {
+                    leaf: *index,
+                    count: *count,
+                });
             }
             _ => {}
         }
@@ -503,7 +513,7 @@ pub fn reconcile(
         MemberAccount {
             seat,
             has_left: present.is_none_or(|present| present.identity != member),
-            logged: releases.map(|(_, parts)| u64::from(*parts)).sum(),
+            logged: releases.map(|release| u64::from(release.count)).sum(),
             issued: ledgers
                 .iter()
                 .find(|handed| (handed.ledger.seat, handed.member) == signer)
@@ -524,7 +534,7 @@ pub fn reconcile(
 
     Accounts {
         members: members.filter(is_of_interest).collect(),
-        delivered: deliveries.map(|(_, records)| u64::from(records)).sum(),
+        delivered: deliveries.map(|delivery| u64::from(delivery.count)).sum(),
         imbalances: imbalances
             .into_iter()
             .map(|(_, imbalance)| imbalance)
@@ -553,16 +563,20 @@ fn delivery_imbalance(
     trust: &JurisdictionTrust,
     needed: &dyn Fn(CertificateId, Role) -> Option<u8>,
 ) -> Option<(u64, Imbalance)> {
-    let last = activity.releases.values().map(|(leaf, _)| *leaf).max();
-    let (leaf, delivered) = activity.delivery.or(last.map(|leaf| (leaf, 0)))?;
+    let last = activity.releases.values().map(|release| release.leaf).max();
+    let (leaf, delivered) = match activity.delivery {
+        Some(delivery) => (delivery.leaf, delivery.count),
+        None => (last?, 0),
+    };
+
     let by_role = Role::ALL.into_iter().map(|role| {
         // An approver and its successor in the same slot release the same shares, so each slot
         // counts once.
         let mut by_slot: BTreeMap<Slot, u32> = BTreeMap::new();
-        for ((seat, _), (_, parts)) in &activity.releases {
+        for ((seat, _), release) in &activity.releases {
             if seat.role == role {
                 let largest = by_slot.entry(seat.slot).or_default();
-                *largest = (*largest).max(*parts);
+                *largest = (*largest).max(release.count);
             }
         }
 
@@ -600,7 +614,10 @@ fn ledger_imbalance(
     HandedLedger { member, ledger }: &HandedLedger,
 ) -> Option<(u64, Imbalance)> {
     let seat = ledger.seat;
-    let (leaf, logged) = *activity.releases.get(&(seat, *member))?;
+    let LoggedCount {
+        leaf,
+        count: logged,
+    } = *activity.releases.get(&(seat, *member))?;
     let imbalance = match ledger.issued.get(&request) {
         None => Imbalance::NotIssued {
             seat,
