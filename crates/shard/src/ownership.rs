@@ -2,7 +2,8 @@
 //! data is stored only in allowed regions uses this, because it must not trust a group's number.
 //!
 //! A block names only its session, and belongs to that session's shard. Commands that name no
-//! jurisdiction, such as decisions and acknowledgements, contain no records and no identifiers.
+//! jurisdiction, such as decisions and acknowledgements, contain no records. A request's notes and
+//! sealed files name only that request, so the check does not cover them.
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::block::BorrowedBlock;
@@ -13,7 +14,9 @@ use bailiwick_types::{Jurisdiction, SessionId, ShardId};
 
 use crate::compat::wire::{Command, CommandBody};
 use crate::directory::DirectoryCommand;
+use crate::payloads::RetractionStep;
 use crate::records::sessions;
+use crate::signatures::HomeProof;
 use crate::state::rows::rows_between;
 use crate::state::tables::headers;
 
@@ -48,6 +51,18 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
     };
 
     match command.body {
+        CommandBody::Signed { command, .. } => {
+            codec::decode(&command).map_or(CommandOwner::Malformed, owner_of_body)
+        }
+        body => owner_of_body(body),
+    }
+}
+
+/// Determines the owner of a command whose signature has been taken off.
+fn owner_of_body(body: CommandBody) -> CommandOwner {
+    match body {
+        // A command has at most one signature.
+        CommandBody::Signed { .. } => CommandOwner::Malformed,
         CommandBody::Genesis { shard, .. } => CommandOwner::Shard(shard),
         CommandBody::OpenSession { header } => CommandOwner::Opens(header.id(), header.body.shard),
         CommandBody::AppendBlock { block }
@@ -72,17 +87,120 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
         CommandBody::EnterWithFiles(entry) | CommandBody::EnterSearch(entry) => {
             CommandOwner::Jurisdiction(entry.order.request.jurisdiction)
         }
+        CommandBody::EnterExtended(entry) => {
+            CommandOwner::Jurisdiction(entry.0.order.request.jurisdiction)
+        }
+        CommandBody::EnterRetraction(retraction, _)
+        | CommandBody::Retraction(RetractionStep::Enter(retraction, _)) => {
+            CommandOwner::Jurisdiction(retraction.jurisdiction)
+        }
+        CommandBody::Retraction(RetractionStep::Copy(state)) => {
+            CommandOwner::Jurisdiction(state.retraction.jurisdiction)
+        }
+        // All holds of a list come from one home group.
+        CommandBody::ProveHome(HomeProof::Holds(holds)) => match holds.first() {
+            Some(hold) => CommandOwner::Jurisdiction(hold.order.jurisdiction),
+            None => CommandOwner::Nobody,
+        },
         CommandBody::EraseSubject { shard, .. }
         | CommandBody::DeleteAccount { shard, .. }
         | CommandBody::EndNumbers { shard, .. }
         | CommandBody::ReportEndings { shard, .. }
+        | CommandBody::KeepEndings { shard, .. }
         | CommandBody::DeleteAccountAt { shard, .. }
         | CommandBody::KeepRecords { shard, .. }
         | CommandBody::AllowDeletion { shard, .. } => CommandOwner::Shard(shard),
         CommandBody::InstallCertificate { certificate } => {
             CommandOwner::Jurisdiction(certificate.body.jurisdiction)
         }
-        _ => CommandOwner::Nobody,
+        // There is no wildcard, so that a new command cannot escape the check unnoticed.
+        CommandBody::EnrolEdge { .. }
+        | CommandBody::RevokeEdge { .. }
+        | CommandBody::EnrolRecipient { .. }
+        | CommandBody::RevokeRecipient { .. }
+        | CommandBody::EnrolIntake { .. }
+        | CommandBody::RevokeIntake { .. }
+        | CommandBody::SetPolicy { .. }
+        | CommandBody::CallForKeys(..)
+        | CommandBody::OfferKeys { .. }
+        | CommandBody::SignCertificate { .. }
+        | CommandBody::AcknowledgeSession { .. }
+        | CommandBody::Unused14(..)
+        | CommandBody::Decide { .. }
+        | CommandBody::RecordRelease { .. }
+        | CommandBody::RefuseRelease { .. }
+        | CommandBody::RecallRequest { .. }
+        | CommandBody::RecordDelivery { .. }
+        | CommandBody::Freeze { .. }
+        | CommandBody::Unfreeze
+        | CommandBody::SetPartitions { .. }
+        | CommandBody::MirrorHome(..)
+        | CommandBody::RecordRoots { .. }
+        | CommandBody::Unused27(..)
+        | CommandBody::Unused28(..)
+        | CommandBody::Assess { .. }
+        | CommandBody::StateCase { .. }
+        | CommandBody::DecidePanel { .. }
+        | CommandBody::PassTime
+        | CommandBody::EnrolPanel { .. }
+        | CommandBody::RevokePanel { .. }
+        | CommandBody::ProposeChange(..)
+        | CommandBody::ConfirmChange { .. }
+        | CommandBody::StatePolicy(..)
+        | CommandBody::Settle
+        | CommandBody::Unused39(..)
+        | CommandBody::DecideHold { .. }
+        | CommandBody::LinkHold { .. }
+        | CommandBody::CancelHold { .. }
+        | CommandBody::Unused43(..)
+        | CommandBody::BeginAnew { .. }
+        | CommandBody::SignContinuation { .. }
+        | CommandBody::RefuseRequest { .. }
+        | CommandBody::OpenReportPeriod
+        | CommandBody::ClosePeriod { .. }
+        | CommandBody::RecordErasure { .. }
+        | CommandBody::ShredPeriod { .. }
+        | CommandBody::RecordRefusal { .. }
+        | CommandBody::ChangeRoster(..)
+        | CommandBody::EndPeriod { .. }
+        | CommandBody::Vouch { .. }
+        | CommandBody::SweepAndLog
+        | CommandBody::CountBlocks
+        | CommandBody::Adopt(..)
+        | CommandBody::IndexPeriods
+        | CommandBody::Forget
+        | CommandBody::Pad { .. }
+        | CommandBody::LogLookup { .. }
+        | CommandBody::LogAnswer { .. }
+        | CommandBody::DecideByPasskey { .. }
+        | CommandBody::ProposeSeals(..)
+        | CommandBody::LookAgain(..)
+        | CommandBody::LogLookups { .. }
+        | CommandBody::EnrolPanelPasskey { .. }
+        | CommandBody::DecidePanelByPasskey { .. }
+        | CommandBody::StateByPasskey { .. }
+        | CommandBody::KeepFilePart { .. }
+        | CommandBody::PublishSigners(..)
+        | CommandBody::ConsentToDeletion
+        | CommandBody::PurgeErased
+        | CommandBody::CopyRosterUpdate(..)
+        | CommandBody::ProveHome(HomeProof::Unfreeze(_) | HomeProof::Policy(_))
+        | CommandBody::DecideHoldByPasskey(..)
+        | CommandBody::ChangeByPasskey { .. }
+        | CommandBody::KeepObjection { .. }
+        | CommandBody::DeclareTheft(..)
+        | CommandBody::RecordLoss { .. }
+        | CommandBody::Grow { .. }
+        | CommandBody::CopyLayout(..)
+        | CommandBody::NoteRequest(..)
+        | CommandBody::PublishExtendedSigners(..)
+        | CommandBody::AcceptEndings(..)
+        | CommandBody::ConfirmEndings
+        | CommandBody::ReserveKeys(..)
+        | CommandBody::CallWithReserves(..)
+        | CommandBody::Residency(..)
+        | CommandBody::Retraction(RetractionStep::Decide(_) | RetractionStep::Delete)
+        | CommandBody::DeclareLoss(..) => CommandOwner::Nobody,
     }
 }
 

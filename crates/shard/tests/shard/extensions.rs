@@ -17,7 +17,7 @@ use crate::orders::stocked;
 use crate::signed::{ORIGIN, publishing, refused};
 use crate::world::*;
 
-fn narrowed(world: &World, seed: u8) -> (DisclosureRequest, RequestExtensions) {
+pub fn narrowed(world: &World, seed: u8) -> (DisclosureRequest, RequestExtensions) {
     let mut request = world.request(1, 1);
     let mut properties = RequestProperties::under_keys(1);
     properties.is_narrowed = true;

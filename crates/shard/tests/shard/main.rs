@@ -48,6 +48,7 @@ mod numbers;
 mod numbers_in_use;
 mod office_passkeys;
 mod orders;
+mod ownership;
 mod padding;
 mod partitioned_closing;
 mod partitions;

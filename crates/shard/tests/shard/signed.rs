@@ -79,7 +79,7 @@ fn sign_for(world: &World, origin: &str, key: &SigningKey, body: &CommandBody) -
     Some(Proof::Signature(signed))
 }
 
-fn signed(world: &World, who: &str, body: CommandBody) -> CommandBody {
+pub fn signed(world: &World, who: &str, body: CommandBody) -> CommandBody {
     let proof = sign_for(world, ORIGIN, &person(who), &body);
     body.with_proof(proof)
 }
