@@ -19,6 +19,7 @@ use bailiwick_types::{Digest, Role};
 use serde::{Deserialize, Serialize};
 
 use crate::administration::enrolment;
+use crate::administration::root::occupant_key;
 use crate::compat::Feature;
 use crate::keys::rosters;
 use crate::log::{log_nodes, store_error};
@@ -161,10 +162,15 @@ pub(crate) fn sign(
         .ok_or(ContinuationRejection::NoCommittee)?;
     let newest: CertificateRow = parse(CERTIFICATES, &newest)?;
     let body = &newest.certificate.body;
-    let verified = body
-        .committee(role)
-        .member(slot)
-        .map(|member| continuation.verify(&member.identity, &signature.signature));
+    let signer = if machine.has(Feature::ContinuationsBySuccessors)? {
+        occupant_key(machine, role, slot)?
+    } else {
+        body.committee(role)
+            .member(slot)
+            .map(|member| member.identity)
+    };
+
+    let verified = signer.map(|signer| continuation.verify(&signer, &signature.signature));
     if !matches!(verified, Some(Ok(()))) {
         return Err(ContinuationRejection::Signature { role, slot }.into());
     }

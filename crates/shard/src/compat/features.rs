@@ -346,4 +346,7 @@ features! {
     /// A number that arrives under one pseudonym leaves marks at the later events of another that
     /// are retracted.
     MarksOfRetractedEvents = 22,
+    /// A log's continuation is signed by the approver that now has a slot, even if the newest
+    /// certificate names its predecessor.
+    ContinuationsBySuccessors = 22,
 }

@@ -306,3 +306,34 @@ fn a_new_log_repeats_the_updates_before_its_certificates() {
         );
     }
 }
+
+/// No certificate names the successor yet, and the new log needs its signature.
+#[test]
+fn a_successor_signs_for_its_slot_when_a_log_continues() {
+    let feature = Feature::ContinuationsBySuccessors;
+    for (version, is_adopted) in [(version_before(feature), false), (feature.version(), true)] {
+        let mut world = World::ready();
+        world.adopt_version(version);
+        let update = update(&world);
+        world.by("operator", signed(&update, &ENOUGH));
+        world.now = world.now.plus(DAY);
+
+        let statement = continuation::ended(&mut world, "a fire");
+        for (role, number) in &ENOUGH[1..] {
+            continuation::sign(&mut world, &statement, *role, *number);
+        }
+
+        let (role, number) = LEFT;
+        let starts_log = |key: &SigningKey| {
+            let mut world = world.clone();
+            let body = CommandBody::SignContinuation {
+                continuation: Box::new(statement.clone()),
+                signature: statement.sign(role, slot(number), key),
+            };
+            world.by("member", body);
+            query::log_size(&world.store).unwrap() > 0
+        };
+        assert_eq!(starts_log(&newcomer().0), is_adopted);
+        assert_eq!(starts_log(&identity(role, slot(number))), !is_adopted);
+    }
+}
