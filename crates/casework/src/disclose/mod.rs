@@ -14,6 +14,7 @@ pub mod kept_packages;
 pub mod lapse;
 pub mod opened;
 mod other_ports;
+pub mod replacements;
 mod signer;
 pub mod split_numbers;
 pub mod thefts;

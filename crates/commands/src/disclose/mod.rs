@@ -21,6 +21,7 @@ use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::disclose::opened::{
     add_deletions, disclosed_with_storage, keep_only, lines,
 };
+use bailiwick_casework::disclose::replacements::Replacements;
 use bailiwick_casework::disclose::split_numbers::join_periods;
 use bailiwick_casework::disclose::unreadable;
 use bailiwick_casework::files::write_new;
@@ -244,6 +245,7 @@ async fn open(
         .await
         .or_fail("could not read when the records were stored")?;
     let mut records = disclosed_with_storage(&disclosure.opening, &storage_times);
+    let replacements = Replacements::find(&records);
 
     if is_subject_access(&view) {
         // The times at which a phone number began and ceased to be in use are left out of the
@@ -309,6 +311,7 @@ async fn open(
         answer
             .add_later_confirmations(&caller.profile, &caller.cluster, &view, &mut records)
             .await;
+        replacements.settle_starts(&mut records);
     }
 
     let unopened = disclosure.opening.unopened.len();
