@@ -42,11 +42,13 @@ impl Split {
             .map(|trace| trace.minute)
             .collect();
 
-        let confirmed_in = |id: RecordId| {
+        // After an undoing, two records can have one id. An ending means the later one before it.
+        let confirmed_in = |id: RecordId, ending: Minute| {
             traces
                 .iter()
-                .find(|trace| trace.kind == TraceKind::Record(id))
+                .filter(|trace| trace.kind == TraceKind::Record(id))
                 .map(|record| record.minute)
+                .max_by_key(|minute| (*minute <= ending, *minute))
         };
 
         let last_confirmed_before = |minute: Minute| {
@@ -62,7 +64,7 @@ impl Split {
                 // The retention may have deleted the named record, and kept a later one of its
                 // number.
                 TraceKind::EndingOfRecord(id, doubt) => (
-                    confirmed_in(id).or_else(|| last_confirmed_before(trace.minute)),
+                    confirmed_in(id, trace.minute).or_else(|| last_confirmed_before(trace.minute)),
                     doubt,
                 ),
                 TraceKind::EndingOfMinute(minute, doubt) => (Some(minute), doubt),

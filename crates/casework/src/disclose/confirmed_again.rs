@@ -427,6 +427,8 @@ mod tests {
             (&[(20, record), (60, BY_ID)], Some(150), true),
             (&[(10, record), (20, handover), (60, BY_ID)], None, true),
             (&[(20, handover), (60, BY_ID)], None, true),
+            (&[(10, record), (20, record), (60, BY_ID)], None, true),
+            (&[(70, record), (20, record), (60, BY_ID)], None, true),
             (&[(60, held_in(20))], Some(150), true),
             (&[(60, held_in(20)), (90, held_in(20))], None, true),
             (&[(90, held_in(20)), (60, held_in(20))], None, true),

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_client::numbers::{NumberEnd, NumberSpans};
+use bailiwick_client::numbers::{NumberEnd, NumberSpan, NumberSpans};
 use bailiwick_envelope::record::{PhoneRecord, Plaintext};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::OpenedRecord;
@@ -130,13 +130,7 @@ fn in_force(
     let mut found = BTreeMap::new();
     for mut numbers in by_subject.into_values() {
         numbers.sort_by_key(|(_, phone)| phone.confirmed_at);
-
-        // A phone number may be imported again before the keys of its first record are destroyed.
-        // It is then stored twice for a while, so drop the duplicate.
-        numbers.dedup_by(|(number, a), (other, b)| {
-            number.label.sid != other.label.sid
-                && (&a.digits, a.confirmed_at) == (&b.digits, b.confirmed_at)
-        });
+        remove_copies(&mut numbers, spans, suspects);
 
         let mut shown = Vec::new();
         for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
@@ -159,6 +153,49 @@ fn in_force(
     }
 
     found
+}
+
+/// Keeps one record of each confirmation among one account's sorted `numbers`. A number is stored
+/// twice if it is imported again before the keys of its first record are destroyed, or sent again
+/// after a retraction or its account's deletion.
+fn remove_copies(numbers: &mut Vec<Number<'_>>, spans: &NumberSpans, suspects: &BTreeSet<u32>) {
+    let is_preferred = |record: &OpenedRecord, other: &OpenedRecord| {
+        let is_other_suspect = suspects.contains(&other.index);
+        if suspects.contains(&record.index) != is_other_suspect {
+            return is_other_suspect;
+        }
+
+        let has_same_id = record.label.record == other.label.record;
+        let both_spans = spans.of(&record.label).zip(spans.of(&other.label));
+        both_spans.is_some_and(|(span, other)| is_better_span(span, other, has_same_id))
+    };
+
+    numbers.dedup_by(|(record, phone), (kept, kept_phone)| {
+        let is_copy = record.label.sid != kept.label.sid
+            && phone.digits == kept_phone.digits
+            && phone.confirmed_at == kept_phone.confirmed_at;
+        if is_copy && is_preferred(record, kept) {
+            *kept = *record;
+        }
+        is_copy
+    });
+}
+
+/// Returns whether an answer should state `span`, and not the `other` span of that confirmation.
+fn is_better_span(span: NumberSpan, other: NumberSpan, has_same_id: bool) -> bool {
+    match (span.end, other.end) {
+        _ if span.end == other.end => span.from < other.from,
+        (_, NumberEnd::At(_)) => false,
+        (NumberEnd::At(_), _) => true,
+        // An ending that names an id reaches both records with that id, so one of them stops sooner
+        // only because it is concealed. With two ids, the shorter span may have a real doubt.
+        (end, other_end) => {
+            let is_longer = end
+                .minute()
+                .is_none_or(|end| other_end.minute().is_some_and(|other| other < end));
+            is_longer == has_same_id
+        }
+    }
 }
 
 /// Computes, for each phone record of one account, the period in which the account had that number.
@@ -222,7 +259,6 @@ fn runs(
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_client::numbers::NumberSpan;
     use bailiwick_envelope::label::Label;
     use bailiwick_types::{Category, RecordId, SessionId, Timestamp};
 
@@ -230,6 +266,49 @@ mod tests {
 
     /// The minute in which the window begins.
     const WINDOW: u32 = 10;
+
+    fn confirmation(index: u8, digits: &str, second: u64) -> OpenedRecord {
+        let confirmed_at = Timestamp::from_seconds(second);
+        OpenedRecord {
+            index: u32::from(index),
+            label: Label {
+                sid: SessionId([1; 32]),
+                block: 0,
+                index: 0,
+                jurisdiction: "DE".parse().expect("a jurisdiction"),
+                edge: "edge-1".parse().expect("a name"),
+                record: RecordId([0; 16]),
+                pseudonym_version: 1,
+                subject: SubjectPseudonym([1; 16]),
+                category: Category::Phone,
+                minute: confirmed_at.minute(),
+            },
+            plaintext: Plaintext::Phone(PhoneRecord {
+                digits: digits.to_owned(),
+                confirmed_at,
+            }),
+        }
+    }
+
+    /// Returns the spans that would be shown for records of one instant and of different sessions.
+    /// Each is given as a phone number, its id, and the vault's start and end.
+    fn shown_at_one_instant(
+        records: [(&str, u8, u32, NumberEnd); 2],
+        suspects: &BTreeSet<u32>,
+    ) -> Vec<InForce> {
+        let mut spans = NumberSpans::default();
+        let mut opened = Vec::new();
+        for (index, (digits, id, from, end)) in (0..).zip(records) {
+            let mut record = confirmation(index, digits, 300);
+            record.label.sid = SessionId([index; 32]);
+            record.label.record = RecordId([id; 16]);
+            spans.insert(&record.label, NumberSpan::new(Minute(from), end));
+            opened.push(record);
+        }
+
+        let shown = in_force(&opened, |_| None, &spans, suspects);
+        shown.into_values().flatten().collect()
+    }
 
     /// Returns the spans that would be shown for `records`. Each is given as a phone number, the
     /// second of its confirmation, and the vault's start and end.
@@ -244,30 +323,10 @@ mod tests {
         let mut spans = NumberSpans::default();
         let mut opened = Vec::new();
         for (index, (digits, second, from, end)) in (0..).zip(records) {
-            let confirmed_at = Timestamp::from_seconds(*second);
-            let label = Label {
-                sid: SessionId([1; 32]),
-                block: 0,
-                index: 0,
-                jurisdiction: "DE".parse().expect("a jurisdiction"),
-                edge: "edge-1".parse().expect("a name"),
-                record: RecordId([index; 16]),
-                pseudonym_version: 1,
-                subject: SubjectPseudonym([1; 16]),
-                category: Category::Phone,
-                minute: confirmed_at.minute(),
-            };
-            spans.insert(&label, NumberSpan::new(Minute(*from), *end));
-
-            let digits = (*digits).to_owned();
-            opened.push(OpenedRecord {
-                index: u32::from(index),
-                label,
-                plaintext: Plaintext::Phone(PhoneRecord {
-                    digits,
-                    confirmed_at,
-                }),
-            });
+            let mut record = confirmation(index, digits, *second);
+            record.label.record = RecordId([index; 16]);
+            spans.insert(&record.label, NumberSpan::new(Minute(*from), *end));
+            opened.push(record);
         }
 
         let carried_into =
@@ -365,6 +424,52 @@ mod tests {
         assert_eq!(
             shown(&records),
             [(0, span(2, ended)), (1, span(15, NumberEnd::Open))]
+        );
+    }
+
+    #[test]
+    fn a_number_that_is_stored_twice_has_one_span_in_either_order() {
+        let exact = NumberEnd::At(Minute(90));
+        let open = NumberEnd::Open;
+        let unsure = |minute| NumberEnd::NotBefore(Minute(minute));
+
+        for (better, worse) in [
+            (("1", 1, 5, exact), ("1", 1, 5, unsure(6))),
+            (("1", 1, 5, exact), ("1", 2, 5, open)),
+            (("1", 1, 2, open), ("1", 1, 5, open)),
+            // The copy is concealed.
+            (("1", 1, 5, open), ("1", 1, 5, unsure(6))),
+            (("1", 1, 5, unsure(9)), ("1", 1, 5, unsure(6))),
+            // An ending may have named only one of the two ids.
+            (("1", 1, 5, unsure(5)), ("1", 2, 5, open)),
+            (("1", 1, 5, unsure(5)), ("1", 2, 5, unsure(9))),
+        ] {
+            let (_, _, from, end) = better;
+            for records in [[better, worse], [worse, better]] {
+                let shown = shown_at_one_instant(records, &BTreeSet::new());
+                assert_eq!(shown, [span(from, end)], "{records:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_copy_that_may_be_forged_gives_way_to_the_other_record() {
+        let ends = [NumberEnd::At(Minute(90)), NumberEnd::Open];
+        let records = ends.map(|end| ("1", 1, 5, end));
+        for (suspect, end) in [(0, ends[1]), (1, ends[0])] {
+            let shown = shown_at_one_instant(records, &BTreeSet::from([suspect]));
+            assert_eq!(shown, [span(5, end)]);
+        }
+    }
+
+    /// After an undoing, a wrong record is back beside the true one that has taken its id.
+    #[test]
+    fn two_numbers_with_one_id_keep_their_own_ends() {
+        let ended = NumberEnd::At(Minute(90));
+        let records = [("1", 1, 5, NumberEnd::Open), ("2", 1, 5, ended)];
+        assert_eq!(
+            shown_at_one_instant(records, &BTreeSet::new()),
+            [span(5, NumberEnd::Open), span(5, ended)]
         );
     }
 }

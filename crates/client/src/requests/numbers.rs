@@ -12,7 +12,7 @@ use bailiwick_envelope::label::Label;
 use bailiwick_envelope::numbers::NumberLink;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_types::{
-    Category, Jurisdiction, Minute, RecordId, RequestId, ShardId, SubjectPseudonym,
+    Category, Jurisdiction, Minute, RecordId, RequestId, SessionId, ShardId, SubjectPseudonym,
 };
 use futures::future::BoxFuture;
 
@@ -33,10 +33,27 @@ const PAGE: usize = 1024;
 #[derive(Clone, Debug, Default)]
 pub struct NumberSpans(BTreeMap<RecordKey, (NumberSpan, Vec<StoredEnd>)>);
 
-type RecordKey = (SubjectPseudonym, Minute, RecordId);
+/// Names one stored record. Its id is not enough, because a retraction or an account's deletion
+/// frees the id for another record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct RecordKey {
+    subject: SubjectPseudonym,
+    minute: Minute,
+    id: RecordId,
+    session: SessionId,
+    block: u16,
+    index: u16,
+}
 
 fn record_key(label: &Label) -> RecordKey {
-    (label.subject, label.minute, label.record)
+    RecordKey {
+        subject: label.subject,
+        minute: label.minute,
+        id: label.record,
+        session: label.sid,
+        block: label.block,
+        index: label.index,
+    }
 }
 
 impl NumberSpans {
@@ -58,6 +75,20 @@ impl NumberSpans {
     pub fn insert(&mut self, label: &Label, span: NumberSpan) {
         if span.from <= label.minute && span.end.minute().is_none_or(|end| label.minute <= end) {
             self.0.insert(record_key(label), (span, Vec::new()));
+        }
+    }
+
+    /// Gives each span the start of the earlier records that it continues.
+    fn move_starts(&mut self, links: &[NumberLink]) {
+        for (key, (span, _)) in &mut self.0 {
+            // Only their ends tell two records with one id apart.
+            let own = links
+                .iter()
+                .filter(|link| link.record == key.id && link.span.from == span.from)
+                .min_by_key(|link| link.span.end != span.end);
+            if let Some(link) = own {
+                span.from = link.start(links);
+            }
         }
     }
 }
@@ -132,7 +163,7 @@ impl Recipient {
         spans: &mut NumberSpans,
     ) -> Result<(), CallFailure> {
         let mut links: Vec<NumberLink> = Vec::new();
-        let mut asked: Vec<RecordId> = spans.0.keys().map(|(_, _, id)| *id).collect();
+        let mut asked: Vec<RecordId> = spans.0.keys().map(|key| key.id).collect();
         for _ in 0..request.pseudonym_keys() {
             let known = links.len();
             for page in asked.chunks(PAGE) {
@@ -152,13 +183,7 @@ impl Recipient {
                 .collect();
         }
 
-        for ((_, _, id), (span, _)) in &mut spans.0 {
-            let is_own = |link: &&NumberLink| link.record == *id && link.span.from == span.from;
-            if let Some(link) = links.iter().find(is_own) {
-                span.from = link.start(&links);
-            }
-        }
-
+        spans.move_starts(&links);
         Ok(())
     }
 
@@ -202,5 +227,44 @@ impl Recipient {
         }
 
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_does_not_get_the_start_of_another_with_its_id() {
+        let shared_id = RecordId([1; 16]);
+        let earlier_id = RecordId([2; 16]);
+        let label = |index| Label {
+            sid: SessionId([1; 32]),
+            block: 0,
+            index,
+            jurisdiction: "DE".parse().expect("a jurisdiction"),
+            edge: "edge-1".parse().expect("a name"),
+            record: shared_id,
+            pseudonym_version: 2,
+            subject: SubjectPseudonym([1; 16]),
+            category: Category::Phone,
+            minute: Minute(20),
+        };
+        let earlier = NumberSpan::new(Minute(10), NumberEnd::NotBefore(Minute(20)));
+        let repetition = NumberSpan::new(Minute(20), NumberEnd::At(Minute(20)));
+        let replacement = NumberSpan::new(Minute(20), NumberEnd::Open);
+
+        let mut spans = NumberSpans::default();
+        spans.insert(&label(0), repetition);
+        spans.insert(&label(1), replacement);
+        spans.move_starts(&[
+            NumberLink::new(shared_id, repetition, Some(earlier_id)),
+            NumberLink::new(shared_id, replacement, None),
+            NumberLink::new(earlier_id, earlier, None),
+        ]);
+
+        let joined = NumberSpan::new(Minute(10), repetition.end);
+        assert_eq!(spans.of(&label(0)), Some(joined));
+        assert_eq!(spans.of(&label(1)), Some(replacement));
     }
 }
