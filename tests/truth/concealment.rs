@@ -89,10 +89,7 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     let mut earlier = confirmations.to_vec();
     earlier.retain(|event| event.account == ending.account && event.at < at);
 
-    let is_after_change = account
-        .holdings
-        .iter()
-        .all(|holding| holding.end != End::Between(at, at));
+    let is_after_change = account.is_after_change(at);
     let is_early = |event: &Event| event.stage == Stage::History;
     if is_after_change && !earlier.iter().all(is_early) {
         account.unmatched_reports.push(at);

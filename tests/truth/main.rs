@@ -44,6 +44,7 @@ mod time;
 mod timeline;
 mod today;
 mod two_worlds;
+mod unmatched;
 mod world;
 mod wrong_import;
 
@@ -68,6 +69,7 @@ use crate::report::SentOrder;
 use crate::tally::{Case, Class, Limit, Tally, count};
 use crate::time::{HOUR, MINUTE, Time, Window};
 use crate::timeline::Stage;
+use crate::unmatched::note_endings_of_missing_records;
 use crate::world::World;
 use crate::wrong_import::WrongImport;
 
@@ -294,6 +296,7 @@ impl Run {
         check_cluster(&cluster, Stage::Present)?;
 
         begin(&backend, Stage::Late)?;
+        note_endings_of_missing_records(backend.story);
         let mut orders = self.answer_and_retract(&mut backend, &changed_today)?;
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
@@ -313,6 +316,7 @@ impl Run {
         check_cluster(&cluster, Stage::Theft)?;
 
         begin(&backend, Stage::Orders)?;
+        note_endings_of_missing_records(&mut story);
         orders.extend(court::invent(&story, &mut random));
         let stated = service.finish(&mut story)?;
         orders.extend(court::invent_about(&story, stated, &mut random));

@@ -508,7 +508,7 @@ impl Order {
                 .filter(|login| login.address == *address && self.searched.contains(&login.place))
                 .filter(|login| window.widened().contains(login.at))
                 .flat_map(|login| {
-                    let has_copy = world.may_be_copy(account, login.place, true, login.at);
+                    let has_copy = world.may_have_copy(account, login.place, true, login.at);
                     with_copy(of_login(login), has_copy)
                 })
                 .collect(),

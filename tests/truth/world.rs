@@ -158,8 +158,8 @@ pub(crate) struct Account {
     /// The times of the endings that the backend sent after the day's budget was used up.
     pub(crate) endings_over_budget: Vec<Time>,
     /// The times of the reports that the vaults cannot match with a number. Beside a concealed one,
-    /// these are refused confirmations and endings of a replaced number. An ending for a later
-    /// country is another.
+    /// these are refused confirmations and endings of a replaced number. Others are an ending for
+    /// a later country, and one that names a record which is gone.
     pub(crate) unmatched_reports: Vec<Time>,
     /// The times of the earlier events that the backend sent again in [`Stage::Late`]. The vaults
     /// store such a copy if the original is retracted.
@@ -169,6 +169,13 @@ pub(crate) struct Account {
 }
 
 impl Account {
+    /// Returns whether an ending of this time is about a number that was replaced before it.
+    pub(crate) fn is_after_change(&self, ending: Time) -> bool {
+        self.holdings
+            .iter()
+            .all(|holding| holding.end != End::Between(ending, ending))
+    }
+
     /// Returns a UUID in its other letter case, and any other name as it is.
     pub(crate) fn in_other_case(&self) -> String {
         match &self.name {
@@ -311,6 +318,23 @@ impl World {
     /// Returns whether a mistaken retraction may have deleted one of a holding's confirmations.
     fn may_lack_confirmation(&self, account: &Account, holding: &Holding, at: Time) -> bool {
         holding.stored < Stage::Late && self.may_be_deleted(account, holding.place, false, at)
+    }
+
+    /// Returns whether a login or a number was sent again while a mistake had retracted it. The
+    /// vaults have then stored a copy in [`Stage::Late`], which stays after the undoing.
+    pub(crate) fn may_have_copy(
+        &self,
+        account: &Account,
+        place: Place,
+        is_login: bool,
+        at: Time,
+    ) -> bool {
+        let mut mistakes = self
+            .retractions
+            .iter()
+            .filter(|retraction| retraction.undone_at.is_some());
+        account.sent_again.contains(&at)
+            && mistakes.any(|mistake| mistake.covers(account, place, is_login, at))
     }
 
     /// Returns whether a copy from [`Stage::Late`] may be all that is left of a login or a number.
