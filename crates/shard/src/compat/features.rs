@@ -349,4 +349,6 @@ features! {
     /// A log's continuation is signed by the approver that now has a slot, even if the newest
     /// certificate names its predecessor.
     ContinuationsBySuccessors = 22,
+    /// An end that is stored only if it concerns a number is also stored for a retracted one.
+    EndsOfRetractedNumbers = 22,
 }

@@ -501,6 +501,50 @@ fn a_number_that_arrives_during_a_retraction_has_a_possible_end_after_the_undoin
     }
 }
 
+/// Retracts a number of 50 days ago, and then tells its pseudonym of an event under the other.
+fn end_while_retracted(world: &mut World, kind: EndingKind) -> Retraction {
+    let retraction = send_and_retract(world, &[(50, Confirm(1))]);
+    world.wait(60);
+    report_all(world, vec![ending(1, 20, kind).for_other_case()]);
+    retraction
+}
+
+#[test]
+fn a_number_that_ends_during_its_retraction_has_that_end_after_the_undoing() {
+    let replaced = |number| EndingKind::ConfirmedElsewhere(tag(number));
+    let lower_bound = NumberEnd::NotBefore(ago(20));
+    let exact = NumberEnd::At(ago(20));
+    let handover = [(1, ago(20), TraceKind::Handover)];
+
+    for (kind, end, expected_traces) in [
+        (replaced(2), lower_bound, &handover[..]),
+        (replaced(CONCEALED), lower_bound, &handover),
+        (EndingKind::AnyNumber, exact, &[]),
+        (EndingKind::Number(tag(1)), exact, &[]),
+        (EndingKind::Record(id(time(50, 0))), exact, &[]),
+    ] {
+        let mut world = ready();
+        let retraction = end_while_retracted(&mut world, kind);
+        assert_eq!(traces(&world), [], "while retracted: {kind:?}");
+
+        world.store = restored(&world.store);
+        undo(&mut world, &retraction);
+        assert_eq!(periods(&world, 30), [(ago(50), end, false)], "{kind:?}");
+        assert_eq!(periods(&world, 10), [], "{kind:?}");
+        assert_eq!(traces(&world), expected_traces, "{kind:?}");
+    }
+}
+
+#[test]
+fn an_older_group_stores_no_end_of_a_retracted_number() {
+    let mut world = World::governed();
+    world.adopt_version(version_before(Feature::EndsOfRetractedNumbers));
+    let retraction = end_while_retracted(&mut world, EndingKind::AnyNumber);
+
+    undo(&mut world, &retraction);
+    assert_eq!(periods(&world, 30), [(ago(50), NumberEnd::Open, false)]);
+}
+
 #[test]
 fn a_narrower_retraction_leaves_the_possible_ends_that_it_does_not_cover() {
     let mut world = ready();

@@ -307,6 +307,7 @@ impl History {
             Cause::AnyNumber
             | Cause::Elsewhere(_)
             | Cause::Relayed(_)
+            | Cause::AfterRetracted
             | Cause::Deletion
             | Cause::Refused(_)
             | Cause::DeletedRecord
@@ -744,7 +745,7 @@ fn reported_end(report: &Report, record: &Confirmation) -> (NumberEnd, EndedBy) 
         {
             (NumberEnd::At(minute), EndedBy::Elsewhere(report.stored_at))
         }
-        Cause::Elsewhere(_) | Cause::Relayed(_) => (
+        Cause::Elsewhere(_) | Cause::Relayed(_) | Cause::AfterRetracted => (
             NumberEnd::NotBefore(minute),
             EndedBy::Elsewhere(report.stored_at),
         ),

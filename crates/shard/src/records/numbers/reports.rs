@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use super::history::History;
 use super::{
     NumberPeriod, checks, earlier_records, ending_counts, endings, free_rows, next_event,
-    number_periods, unconfirmed,
+    number_periods, retracted_events, unconfirmed,
 };
 use crate::administration::retention_terms::retention_terms;
 use crate::administration::thefts;
@@ -110,6 +110,8 @@ pub(super) enum Cause {
     /// The record of this time repeats the number with this tag, which another pseudonym confirmed
     /// in this minute, but that pseudonym was not told. That ends nothing.
     WentOn(Minute, NumberTag),
+    /// Like `Elsewhere` without a tag, for a number that was retracted when the row was stored.
+    AfterRetracted,
 }
 
 impl Cause {
@@ -120,6 +122,7 @@ impl Cause {
             Self::AnyNumber
             | Self::Elsewhere(_)
             | Self::Relayed(_)
+            | Self::AfterRetracted
             | Self::Deletion
             | Self::DeletedRecord => Some(true),
             Self::Number(named) | Self::Record(_, Some(named)) => named.is_same_number(tag),
@@ -149,6 +152,7 @@ impl Cause {
             Self::Overflow => vec![10],
             Self::KeptUntil(_, tag) => [&[11][..], &tag.unwrap_or_default().0].concat(),
             Self::WentOn(minute, _) => [&[12][..], &minute.0.to_be_bytes()].concat(),
+            Self::AfterRetracted => vec![13],
         }
     }
 }
@@ -176,6 +180,7 @@ impl Report {
             self.cause,
             Cause::Elsewhere(_)
                 | Cause::Relayed(_)
+                | Cause::AfterRetracted
                 | Cause::Deletion
                 | Cause::Refused(_)
                 | Cause::EarlierRecord(..)
@@ -720,6 +725,10 @@ fn store_if_effective(
     let mut history = History::read(machine.reader(), periods, subject, last)?;
     if history.apply(machine.reader(), &report)? {
         store(machine, &history, subject, report)
+    } else if let Some(row) =
+        retracted_events::end_after_undoing(machine, periods, subject, &report)?
+    {
+        store(machine, &history, subject, row)
     } else {
         store_if_awaited(machine, &history, subject, report)
     }

@@ -4,17 +4,19 @@
 //! The edge is not told of such an event, so after an undoing the number would seem to be in force
 //! for ever. A mark has the date and the time of arrival of its event. It is therefore retracted
 //! for exactly as long, and afterwards leaves a trace.
+//!
+//! If it is the number that is retracted, its end is stored all the same.
 
 use std::cmp::Reverse;
 
 use bailiwick_envelope::ending::Ending;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{Category, Minute};
+use bailiwick_types::{Category, Minute, SubjectPseudonym};
 
 use super::history::History;
 use super::reports::{self, Cause, LAST_MINUTE, Report};
-use super::{earlier_records, free_rows, number_periods};
+use super::{NumberPeriod, earlier_records, free_rows, number_periods};
 use crate::administration::thefts;
 use crate::compat::Feature;
 use crate::machine::Machine;
@@ -66,6 +68,40 @@ pub(super) fn mark(
     }
 
     Ok(())
+}
+
+/// Returns the row to store for a `report` that ends no number now, but would end one after an
+/// undoing.
+///
+/// # Security
+/// Replies name refused numbers, and must not show that a hold keeps a retracted record. Such a
+/// report therefore gets no row.
+pub(super) fn end_after_undoing(
+    machine: &Machine<'_>,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    report: &Report,
+) -> Result<Option<Report>, StoreError> {
+    let store = machine.reader();
+    if matches!(report.cause, Cause::Refused(_))
+        || ids_in_effect(store)?.is_empty()
+        || !machine.has(Feature::EndsOfRetractedNumbers)?
+    {
+        return Ok(None);
+    }
+
+    let records =
+        History::read_except(store, periods, subject, LAST_MINUTE, &Retracted::default())?;
+    let mut history = History::of(store, records, &reports::read(store, subject, LAST_MINUTE)?)?;
+    if !history.apply(store, report)? {
+        return Ok(None);
+    }
+
+    let mut row = report.clone();
+    if row.cause == Cause::Elsewhere(NumberTag::NONE) {
+        row.cause = Cause::AfterRetracted;
+    }
+    Ok(Some(row))
 }
 
 /// Returns a mark for each later ending that may concern the number, whether or not it is

@@ -91,16 +91,17 @@ fn find_handovers(
     let retracted = Retracted::read(store)?;
     let mut handovers = Vec::new();
     for row in rows {
+        let next_minute = Minute(row.at.minute.0.saturating_add(1));
+        let has_earlier_record = !history.last_before(next_minute).is_empty();
         let is_handover = match row.cause {
             Cause::Elsewhere(NumberTag::NONE) => true,
             // The arrival of an earlier record causes this row, which has the date of the later
             // one. A retraction of that earlier record therefore need not cover the row.
             Cause::Relayed(NumberTag::NONE) => {
-                let next_minute = Minute(row.at.minute.0.saturating_add(1));
-                let has_earlier_record = !history.last_before(next_minute).is_empty();
                 has_earlier_record
                     || !retracted.has_numbers_stored_at(store, subject, row.stored_at)?
             }
+            Cause::AfterRetracted => has_earlier_record,
             _ => false,
         };
 
