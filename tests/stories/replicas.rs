@@ -185,10 +185,13 @@ async fn an_operator_settles_a_dispute(cluster: &mut Running, folder: &Path) -> 
         cluster.stage.start_one(vault).map_err(failed)?;
     }
 
+    // Each vault judges its own replica at its own time, and rebuilds it only after that.
     let cluster = &*cluster;
-    eventually("a dispute", PATIENCE, || async {
+    eventually("all replicas to stop", PATIENCE, || async {
         let (_, said) = run(cluster, "replicas-check", folder)?;
-        ensure!(said.contains("FR/0 on vault-3: disputed"), "{said}");
+        for verdict in ["vault-1: disputed", "vault-2: differs", "vault-3: disputed"] {
+            ensure!(said.contains(verdict), "{said}");
+        }
         Ok(Some(()))
     })
     .await?;
