@@ -130,7 +130,7 @@ fn in_force(
     let mut found = BTreeMap::new();
     for mut numbers in by_subject.into_values() {
         numbers.sort_by_key(|(_, phone)| phone.confirmed_at);
-        remove_copies(&mut numbers, spans, suspects);
+        remove_copies(&mut numbers, &carried_into, spans, suspects);
 
         let mut shown = Vec::new();
         for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
@@ -145,7 +145,7 @@ fn in_force(
                         && phone.digits != later.digits
                         && !suspects.contains(&other.index)
                 });
-                !is_replaced && !matches!(end, Some(NumberEnd::At(end)) if end < window)
+                !is_replaced && !end.is_some_and(|end| has_ended_before(end, window))
             }));
         }
 
@@ -155,10 +155,19 @@ fn in_force(
     found
 }
 
+fn has_ended_before(end: NumberEnd, window: Minute) -> bool {
+    matches!(end, NumberEnd::At(end) if end < window)
+}
+
 /// Keeps one record of each confirmation among one account's sorted `numbers`. A number is stored
 /// twice if it is imported again before the keys of its first record are destroyed, or sent again
 /// after a retraction or its account's deletion.
-fn remove_copies(numbers: &mut Vec<Number<'_>>, spans: &NumberSpans, suspects: &BTreeSet<u32>) {
+fn remove_copies(
+    numbers: &mut Vec<Number<'_>>,
+    carried_into: impl Fn(&OpenedRecord) -> Option<Minute>,
+    spans: &NumberSpans,
+    suspects: &BTreeSet<u32>,
+) {
     let is_preferred = |record: &OpenedRecord, other: &OpenedRecord| {
         let is_other_suspect = suspects.contains(&other.index);
         if suspects.contains(&record.index) != is_other_suspect {
@@ -166,8 +175,9 @@ fn remove_copies(numbers: &mut Vec<Number<'_>>, spans: &NumberSpans, suspects: &
         }
 
         let has_same_id = record.label.record == other.label.record;
+        let window = carried_into(record);
         let both_spans = spans.of(&record.label).zip(spans.of(&other.label));
-        both_spans.is_some_and(|(span, other)| is_better_span(span, other, has_same_id))
+        both_spans.is_some_and(|(span, other)| is_better_span(span, other, has_same_id, window))
     };
 
     numbers.dedup_by(|(record, phone), (kept, kept_phone)| {
@@ -182,13 +192,25 @@ fn remove_copies(numbers: &mut Vec<Number<'_>>, spans: &NumberSpans, suspects: &
 }
 
 /// Returns whether an answer should state `span`, and not the `other` span of that confirmation.
-fn is_better_span(span: NumberSpan, other: NumberSpan, has_same_id: bool) -> bool {
+/// `window` is the start of the window, if the confirmation precedes it.
+fn is_better_span(
+    span: NumberSpan,
+    other: NumberSpan,
+    has_same_id: bool,
+    window: Option<Minute>,
+) -> bool {
+    let is_left_out = |end| window.is_some_and(|window| has_ended_before(end, window));
     match (span.end, other.end) {
         _ if span.end == other.end => span.from < other.from,
-        (_, NumberEnd::At(_)) => false,
-        (NumberEnd::At(_), _) => true,
+        (NumberEnd::At(_), NumberEnd::Open) => true,
+        (NumberEnd::Open, NumberEnd::At(_)) => false,
+        // A search may have led to the account through the record that reaches the window. Only
+        // that record can then tell the court that the account may have given the number up.
+        (end, other_end) if is_left_out(end) != is_left_out(other_end) => is_left_out(other_end),
         // An ending that names an id reaches both records with that id, so one of them stops sooner
         // only because it is concealed. With two ids, the shorter span may have a real doubt.
+        (NumberEnd::At(end), NumberEnd::NotBefore(doubt)) => has_same_id || end <= doubt,
+        (NumberEnd::NotBefore(doubt), NumberEnd::At(end)) => !has_same_id && doubt < end,
         (end, other_end) => {
             let is_longer = end
                 .minute()
@@ -294,6 +316,7 @@ mod tests {
     /// Each is given as a phone number, its id, and the vault's start and end.
     fn shown_at_one_instant(
         records: [(&str, u8, u32, NumberEnd); 2],
+        window: Option<Minute>,
         suspects: &BTreeSet<u32>,
     ) -> Vec<InForce> {
         let mut spans = NumberSpans::default();
@@ -306,7 +329,7 @@ mod tests {
             opened.push(record);
         }
 
-        let shown = in_force(&opened, |_| None, &spans, suspects);
+        let shown = in_force(&opened, |_| window, &spans, suspects);
         shown.into_values().flatten().collect()
     }
 
@@ -443,11 +466,32 @@ mod tests {
             // An ending may have named only one of the two ids.
             (("1", 1, 5, unsure(5)), ("1", 2, 5, open)),
             (("1", 1, 5, unsure(5)), ("1", 2, 5, unsure(9))),
+            (("1", 1, 5, unsure(5)), ("1", 2, 5, exact)),
+            (("1", 1, 5, exact), ("1", 2, 5, unsure(90))),
         ] {
             let (_, _, from, end) = better;
             for records in [[better, worse], [worse, better]] {
-                let shown = shown_at_one_instant(records, &BTreeSet::new());
+                let shown = shown_at_one_instant(records, None, &BTreeSet::new());
                 assert_eq!(shown, [span(from, end)], "{records:?}");
+            }
+        }
+    }
+
+    /// A search finds the account through such a copy, so its logins must not stand alone.
+    #[test]
+    fn a_doubtful_copy_is_shown_if_the_other_record_ended_before_the_window() {
+        let exact = NumberEnd::At(Minute(50));
+        let unsure = NumberEnd::NotBefore(Minute(50));
+
+        for (window, end) in [(100, unsure), (50, exact)] {
+            for copy_id in [1, 2] {
+                let original = ("1", 1, 5, exact);
+                let copy = ("1", copy_id, 5, unsure);
+                for records in [[original, copy], [copy, original]] {
+                    let shown =
+                        shown_at_one_instant(records, Some(Minute(window)), &BTreeSet::new());
+                    assert_eq!(shown, [span(5, end)], "{records:?} from {window}");
+                }
             }
         }
     }
@@ -457,7 +501,7 @@ mod tests {
         let ends = [NumberEnd::At(Minute(90)), NumberEnd::Open];
         let records = ends.map(|end| ("1", 1, 5, end));
         for (suspect, end) in [(0, ends[1]), (1, ends[0])] {
-            let shown = shown_at_one_instant(records, &BTreeSet::from([suspect]));
+            let shown = shown_at_one_instant(records, None, &BTreeSet::from([suspect]));
             assert_eq!(shown, [span(5, end)]);
         }
     }
@@ -468,7 +512,7 @@ mod tests {
         let ended = NumberEnd::At(Minute(90));
         let records = [("1", 1, 5, NumberEnd::Open), ("2", 1, 5, ended)];
         assert_eq!(
-            shown_at_one_instant(records, &BTreeSet::new()),
+            shown_at_one_instant(records, None, &BTreeSet::new()),
             [span(5, NumberEnd::Open), span(5, ended)]
         );
     }
