@@ -16,8 +16,8 @@ for tool in java go npm; do
     command -v "$tool" >/dev/null || { echo "clients: $tool is not installed: see RELEASING.md" >&2 && exit 2; }
 done
 [ -x "$tools/venv/bin/pip" ] || python3 -m venv "$tools/venv"
-"$tools/venv/bin/pip" install --quiet --disable-pip-version-check openapi-generator-cli==7.26.0 urllib3 python-dateutil pydantic
-npm install --prefix "$tools/node" --silent --no-audit --no-fund typescript@5.9.3 @types/node@20.19.43 undici@6.29.2
+"$tools/venv/bin/pip" install --quiet --disable-pip-version-check openapi-generator-cli==7.29.0 urllib3 python-dateutil pydantic
+npm install --prefix "$tools/node" --silent --no-audit --no-fund typescript@7.1.2 @types/node@26.6.13 undici@8.14.1
 export PATH=$tools/venv/bin:$tools/node/node_modules/.bin:$PATH PYTHONDONTWRITEBYTECODE=1
 
 work=$(mktemp -d)
@@ -43,7 +43,7 @@ local_copy <"$source/deploy/clients/main.go" >go/main.go
 echo "Compiling them"
 (cd python && python -c 'import edge, desk')
 ln -s "$tools/node/node_modules" typescript/node_modules
-(cd typescript && tsc --strict --skipLibCheck --target es2022 --module commonjs --outDir built main.ts desk/index.ts)
+(cd typescript && tsc --strict --skipLibCheck --types node --target es2022 --module commonjs --outDir built main.ts desk/index.ts)
 (
     cd go
     go mod init example.org/service

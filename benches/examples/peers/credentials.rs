@@ -25,12 +25,12 @@ pub(crate) fn create(parent: &Path) -> anyhow::Result<TempDir> {
         .permissions(Permissions::from_mode(0o700))
         .tempdir_in(parent)
         .with_context(|| format!("cannot create a folder in {}", parent.display()))?;
-    let authority_key = KeyPair::generate()?;
+    let authority_key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
 
     let authority_pem = authority.self_signed(&authority_key)?.pem();
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut leaf = CertificateParams::new(vec!["127.0.0.1".to_owned()])?;
     leaf.distinguished_name.push(DnType::CommonName, USER);
     leaf.extended_key_usages = vec![

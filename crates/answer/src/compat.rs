@@ -12,7 +12,7 @@ impl AccountName {
     pub fn from_listed(account: &str) -> Self {
         let subject = account
             .strip_prefix(NOT_KNOWN)
-            .and_then(|rest| rest.strip_prefix(" (")?.strip_suffix(')'));
+            .and_then(|rest| rest.strip_circumfix(" (", ')'));
         match subject {
             Some(subject) => Self::Unknown(subject.to_owned()),
             None => Self::Known(account.to_owned()),

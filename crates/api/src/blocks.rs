@@ -69,7 +69,8 @@ impl TaggedBlock {
     pub fn new(wire: Bytes, contents: Bytes, numbers: &[NumberTag], ranks: &[Rank]) -> Self {
         let numbers: Vec<[u8; 4]> = numbers.iter().map(|tag| tag.0).collect();
         let mut rank_bytes = vec![0; ranks.len() * Rank::BYTES];
-        for (place, rank) in rank_bytes.chunks_exact_mut(Rank::BYTES).zip(ranks) {
+        let (places, _) = rank_bytes.as_chunks_mut::<{ Rank::BYTES }>();
+        for (place, rank) in places.iter_mut().zip(ranks) {
             // `Rank::NONE` has no bytes, and is sent as zeros.
             let bytes = rank.as_bytes();
             place[..bytes.len()].copy_from_slice(bytes);

@@ -808,7 +808,7 @@ mod tests {
             let mut parameters = rcgen::CertificateParams::default();
             parameters.key_usages = vec![usage];
             let certificate = parameters
-                .self_signed(&rcgen::KeyPair::generate().unwrap())
+                .self_signed(&rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap())
                 .unwrap();
             for file in [certificate.pem().into_bytes(), certificate.der().to_vec()] {
                 let mut note = CoverNote::default();

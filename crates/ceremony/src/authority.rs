@@ -51,7 +51,7 @@ impl Authority {
         params.distinguished_name.push(DnType::CommonName, title);
         params.not_before = to_date_time(validity.start)?;
         params.not_after = to_date_time(validity.end)?;
-        let key = KeyPair::generate()?;
+        let key = new_key_pair()?;
         Ok(Self {
             certificate: params.self_signed(&key)?.pem(),
             issuer: Issuer::new(params, key),
@@ -156,7 +156,12 @@ impl Authority {
 /// # Errors
 /// Fails if the TLS library cannot make a key.
 pub fn new_tls_key() -> Result<Zeroizing<String>, CeremonyError> {
-    Ok(Zeroizing::new(KeyPair::generate()?.serialize_pem()))
+    Ok(Zeroizing::new(new_key_pair()?.serialize_pem()))
+}
+
+/// Makes a key on P-256. The library's own choice is P-384, with which handshakes take longer.
+fn new_key_pair() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
 }
 
 /// Returns a signing request for a private TLS key, both as PEM.
@@ -282,4 +287,15 @@ fn to_timestamp(at: ASN1Time) -> Timestamp {
 fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CeremonyError> {
     let seconds = i64::try_from(at.seconds()).map_err(certificate_error)?;
     OffsetDateTime::from_unix_timestamp(seconds).map_err(certificate_error)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_tls_key_is_on_p_256() {
+        let key = KeyPair::from_pem(&new_tls_key().expect("a key")).expect("PEM");
+        assert_eq!(key.algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256);
+    }
 }

@@ -83,7 +83,7 @@ async fn take_turns(tls: Arc<TlsIdentity>, seeds: impl Fn() -> Vec<String>) {
     let mut changes = tls.changes();
     let mut paused: BTreeMap<String, Instant> = BTreeMap::new();
     let mut servers = seeds();
-    for turn in 0_usize.. {
+    for turn in 0..=usize::MAX {
         for (address, outcome) in publish(&tls, &servers).await {
             let Err(error) = outcome else { continue };
             tracing::debug!(address, %error, "cannot exchange revocation lists");

@@ -106,7 +106,7 @@ pub(super) async fn statement(
     reply.subject = statement.subject().to_owned();
 
     for (name, text) in statement.into_files() {
-        let text = String::from_utf8_lossy(&text).into_owned();
+        let text = String::from_utf8_lossy_owned(text);
         reply.files.push(StatementFile::new(name, text));
     }
 

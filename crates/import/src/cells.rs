@@ -9,7 +9,7 @@ use super::fault::FileFault;
 use super::quotes::Quotes;
 
 /// The common separators of cells.
-pub(crate) const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+pub(crate) const SEPARATORS: [u8; 4] = *b",;\t|";
 
 /// The separator and quote character of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

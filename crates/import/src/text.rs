@@ -126,7 +126,7 @@ pub(crate) fn head_of(text: Text) -> std::io::Result<String> {
     if let Some(end) = bytes.iter().rposition(|byte| *byte == b'\n') {
         bytes.truncate(end + 1);
     }
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
+    Ok(String::from_utf8_lossy_owned(bytes))
 }
 
 /// Text that is decoded as it is read.

@@ -111,6 +111,10 @@ struct Reader {
 impl Reader {
     /// Collects the attachments of a part, and returns the text that it adds to the body.
     fn read(&mut self, part: &Part<'_>, depth: Depth) -> String {
+        if part.has_unread_headers() {
+            self.left_out += 1;
+        }
+
         let mut children = part.children().peekable();
         if children.peek().is_none() {
             return self.read_single(part, depth);
@@ -473,6 +477,12 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
             (mail.attachments.len(), mail.left_out),
             (ATTACHMENTS, 600 - ATTACHMENTS)
         );
+    }
+
+    #[test]
+    fn a_part_with_more_headers_than_are_read_is_counted() {
+        let part = format!("{}Content-Type: image/png\n\nx", "X: y\n".repeat(70_000));
+        assert_eq!(mixed(&[part.as_bytes()]).left_out, 1);
     }
 
     #[test]

@@ -4,7 +4,7 @@
 
 use quick_xml::events::attributes::Attribute;
 use quick_xml::events::{BytesDecl, BytesRef, BytesStart, Event};
-use quick_xml::name::{LocalName, QName, ResolveResult};
+use quick_xml::name::{LocalName, NamespaceError, QName, ResolveResult};
 use quick_xml::{NsReader, XmlVersion};
 
 use crate::element::{Count, Element, TooMuch};
@@ -19,7 +19,7 @@ const NAMESPACES: usize = 64;
 /// The name of the root element of an ETSI TS 103 120 message.
 pub(crate) const MESSAGE: &str = "HI1Message";
 
-const SCHEMA_INSTANCE: &[u8] = b"http://www.w3.org/2001/XMLSchema-instance";
+const SCHEMA_INSTANCE: &str = "http://www.w3.org/2001/XMLSchema-instance";
 
 /// Parses XML text into a tree of elements.
 ///
@@ -29,7 +29,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
     let mut reader = NsReader::from_str(text);
     reader
         .resolver_mut()
-        .set_max_declarations_per_element(NAMESPACES);
+        .set_max_namespace_bindings(NAMESPACES * DEPTH);
 
     let mut tree = Tree {
         reader,
@@ -103,10 +103,21 @@ impl Tree<'_> {
         ReadError::Unreadable(format!("invalid XML: line {line}: {reason}"))
     }
 
+    fn too_many_namespaces(&self) -> ReadError {
+        self.wrong(format!(
+            "an element declares more than {NAMESPACES} namespaces"
+        ))
+    }
+
     /// Processes the next XML event. Returns `false` at the end of the file.
     fn take_event(&mut self) -> Result<bool, ReadError> {
-        let event = self.reader.read_event();
-        match event.map_err(|error| self.wrong(error))? {
+        let event = self.reader.read_event().map_err(|error| match error {
+            quick_xml::Error::Namespace(NamespaceError::TooManyBindings(_)) => {
+                self.too_many_namespaces()
+            }
+            error => self.wrong(error),
+        })?;
+        match event {
             Event::Decl(declaration) => self.check_encoding(&declaration)?,
             Event::DocType(_) => return Err(self.wrong("a document type (DTD) is not accepted")),
             Event::Start(start) => self.begin(&start)?,
@@ -115,14 +126,8 @@ impl Tree<'_> {
                 self.end();
             }
             Event::End(_) => self.end(),
-            Event::Text(text) => {
-                let text = text.xml10_content().map_err(|error| self.wrong(error))?;
-                self.add_text(&text)?;
-            }
-            Event::CData(text) => {
-                let text = text.xml10_content().map_err(|error| self.wrong(error))?;
-                self.add_text(&text)?;
-            }
+            Event::Text(text) => self.add_text(&text.xml10_content())?,
+            Event::CData(text) => self.add_text(&text.xml10_content())?,
             Event::GeneralRef(reference) => {
                 let character = self.resolve(&reference)?;
                 self.add_text(character.encode_utf8(&mut [0; 4]))?;
@@ -141,8 +146,7 @@ impl Tree<'_> {
             None => return Ok(()),
             Some(encoding) => encoding.map_err(|error| self.wrong(error))?,
         };
-        let plain = |name: &[u8]| encoding.eq_ignore_ascii_case(name);
-        if plain(b"utf-8") || self.is_ascii {
+        if encoding.eq_ignore_ascii_case("utf-8") || self.is_ascii {
             Ok(())
         } else {
             Err(self.wrong("it declares another encoding than UTF-8"))
@@ -162,26 +166,29 @@ impl Tree<'_> {
         self.within_limits(self.count.add(&name))?;
 
         let mut element = Element::new(name, "");
+        let mut namespaces = 0;
         for attribute in start.attributes() {
             let attribute = attribute.map_err(|error| self.wrong(error))?;
-            self.take_attribute(&attribute, &mut element)?;
+            if attribute.key.as_namespace_binding().is_none() {
+                self.take_attribute(&attribute, &mut element)?;
+            } else if namespaces == NAMESPACES {
+                return Err(self.too_many_namespaces());
+            } else {
+                namespaces += 1;
+            }
         }
 
         self.open.push(element);
         Ok(())
     }
 
-    /// Adds an attribute as a child named `@name`. Namespace declarations and schema locations are
-    /// skipped, and `xsi:type` sets the element's type.
+    /// Adds an attribute as a child named `@name`. Schema locations are skipped, and `xsi:type`
+    /// sets the element's type.
     fn take_attribute(
         &self,
         attribute: &Attribute<'_>,
         element: &mut Element,
     ) -> Result<(), ReadError> {
-        if attribute.key.as_namespace_binding().is_some() {
-            return Ok(());
-        }
-
         let resolver = self.reader.resolver();
         let value = attribute
             .normalized_value(XmlVersion::Implicit1_0)
@@ -190,20 +197,20 @@ impl Tree<'_> {
         let (namespace, local) = resolver.resolve_attribute(attribute.key);
         if namespace == ResolveResult::Bound(quick_xml::name::Namespace(SCHEMA_INSTANCE)) {
             match local.as_ref() {
-                b"type" => {
-                    let (namespace, local) = resolver.resolve(QName(value.trim().as_bytes()), true);
+                "type" => {
+                    let (namespace, local) = resolver.resolve(QName(value.trim()), true);
                     let kind = self.name(namespace, local)?;
                     self.within_limits(self.count.add_name(&kind))?;
                     element.kind = Some(kind);
                     return Ok(());
                 }
-                b"schemaLocation" | b"noNamespaceSchemaLocation" => return Ok(()),
+                "schemaLocation" | "noNamespaceSchemaLocation" => return Ok(()),
                 _ => {}
             }
         }
 
         let name = match namespace {
-            ResolveResult::Unbound => String::from_utf8_lossy(local.as_ref()).into_owned(),
+            ResolveResult::Unbound => local.into_inner().to_owned(),
             bound => self.name(bound, local)?,
         };
         self.within_limits(self.count.add(&name))?;
@@ -216,12 +223,9 @@ impl Tree<'_> {
         namespace: ResolveResult<'_>,
         local: LocalName<'_>,
     ) -> Result<String, ReadError> {
-        let local = String::from_utf8_lossy(local.as_ref());
+        let local = local.into_inner();
         match namespace {
-            ResolveResult::Bound(namespace) => {
-                let namespace = String::from_utf8_lossy(namespace.into_inner());
-                Ok(short_name(&namespace, &local))
-            }
+            ResolveResult::Bound(namespace) => Ok(short_name(namespace.into_inner(), local)),
             ResolveResult::Unbound => Ok(format!("{{}}{local}")),
             ResolveResult::Unknown(_) => {
                 Err(self.wrong(format!("the prefix of {local} is not declared")))
@@ -248,11 +252,11 @@ impl Tree<'_> {
             return Ok(character);
         }
         match &reference[..] {
-            b"amp" => Ok('&'),
-            b"lt" => Ok('<'),
-            b"gt" => Ok('>'),
-            b"apos" => Ok('\''),
-            b"quot" => Ok('"'),
+            "amp" => Ok('&'),
+            "lt" => Ok('<'),
+            "gt" => Ok('>'),
+            "apos" => Ok('\''),
+            "quot" => Ok('"'),
             _ => Err(self.wrong("entities are not accepted")),
         }
     }
@@ -304,6 +308,17 @@ mod tests {
         assert_eq!(new.text_of("@since"), Some("2027"));
     }
 
+    fn declarations(count: usize) -> String {
+        (0..count).map(|at| format!(" xmlns:p{at}='p'")).collect()
+    }
+
+    #[test]
+    fn every_level_may_declare_its_namespaces_again() {
+        let start = format!("<a{}>", declarations(NAMESPACES));
+        let text = start.repeat(DEPTH) + &"</a>".repeat(DEPTH);
+        assert_eq!(parse(&text).expect("XML").name, "{}a");
+    }
+
     #[test]
     fn unsafe_or_malformed_xml_is_rejected_with_its_line() {
         let deep = format!("{}{}", "<a>".repeat(100), "</a>".repeat(100));
@@ -313,8 +328,8 @@ mod tests {
         let space = "x".repeat(4096);
         let children = "<b/>".repeat(10_000);
         let large = format!("<a xmlns='{space}'>{children}</a>");
-        let spaces: String = (0..100).map(|at| format!(" xmlns:p{at}='p'")).collect();
-        let declared = format!("<a{spaces}/>");
+        let declared = format!("<a{}/>", declarations(NAMESPACES + 1));
+        let flooded = format!("<a{}/>", declarations(NAMESPACES * DEPTH + 1));
         for (text, reason) in [
             (
                 "<!DOCTYPE a [<!ENTITY b 'c'>]>\n<a>&b;</a>",
@@ -333,7 +348,8 @@ mod tests {
             (&deep, "64 deep"),
             (&many, "more than 20000"),
             (&large, "names with more than"),
-            (&declared, "line 1"),
+            (&declared, "line 1: an element declares more than 64"),
+            (&flooded, "line 1: an element declares more than 64"),
             ("<", "line 1"),
         ] {
             let refused = parse(text).expect_err(reason).to_string();

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 
 use bailiwick_locks::lock;
 use redb::backends::InMemoryBackend;
-use redb::{Builder, Database, DatabaseError, StorageBackend, StorageError};
+use redb::{BackendError, Builder, Database, DatabaseError, StorageBackend, StorageError};
 
 use crate::damage::{FirstDamage, StoreFault, damaged, read_error, wrong_checksum};
 use crate::disk::DiskFile;
@@ -225,8 +225,10 @@ fn checksum_mut(checksums: &mut Vec<PageChecksum>, page: usize) -> &mut PageChec
 struct Backend(Arc<CheckedFile>);
 
 impl Backend {
-    fn note<T>(&self, result: io::Result<T>) -> io::Result<T> {
-        result.inspect_err(|_| self.0.has_failed.store(true, Ordering::SeqCst))
+    fn note<T>(&self, result: io::Result<T>) -> Result<T, BackendError> {
+        result
+            .inspect_err(|_| self.0.has_failed.store(true, Ordering::SeqCst))
+            .map_err(BackendError::from)
     }
 }
 
@@ -237,27 +239,27 @@ impl fmt::Debug for Backend {
 }
 
 impl StorageBackend for Backend {
-    fn len(&self) -> Result<u64, io::Error> {
+    fn len(&self) -> Result<u64, BackendError> {
         self.note(self.0.file.length())
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), io::Error> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         // Note the damage here, because redb reports only "previous I/O error" to later callers.
         let read = self.0.damage.note_total(self.0.read(offset, out));
         self.note(read.map_err(io::Error::other))
     }
 
-    fn set_len(&self, length: u64) -> Result<(), io::Error> {
+    fn set_len(&self, length: u64) -> Result<(), BackendError> {
         let mut checksums = lock(&self.0.checksums);
         checksums.truncate(usize::try_from(length).unwrap_or(usize::MAX) / PAGE_BYTES);
         self.note(self.0.file.set_length(length))
     }
 
-    fn sync_data(&self) -> Result<(), io::Error> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.note(self.0.file.sync_data())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> Result<(), io::Error> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         self.note(self.0.write(offset, data))
     }
 }

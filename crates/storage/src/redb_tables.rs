@@ -3,7 +3,7 @@
 //! [`RedbSnapshot`] is a read-only snapshot of the file, and [`RedbWriter`] is a write transaction
 //! on it. Both present a table's pieces ([`crate::pieces`]) as one table. Every table of the store
 //! exists in this file, but one that has moved to segment files is empty here. Keys and values are
-//! plain bytes, so they stay readable despite redb's announced changes to its typed encodings.
+//! plain bytes, so they stay readable when redb changes its typed encodings.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -98,7 +98,7 @@ impl RedbSnapshot {
 
     pub(crate) fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreFault> {
         for piece in self.pieces(table)? {
-            if let Some(value) = ReadableTable::get(piece, key).map_err(store_error)? {
+            if let Some(value) = piece.get(key).map_err(store_error)? {
                 return Ok(Some(value.value().to_vec()));
             }
         }
@@ -155,7 +155,7 @@ impl<'piece> PieceCursor<'piece> {
     ) -> Result<Self, StoreFault> {
         let mut cursor = Self {
             current: None,
-            rest: piece.range::<&[u8]>(keys).map_err(store_error)?,
+            rest: piece.range(keys).map_err(store_error)?,
         };
         cursor.advance()?;
         Ok(cursor)

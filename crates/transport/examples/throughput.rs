@@ -61,7 +61,7 @@ fn issue(
     let mut params = CertificateParams::default();
     params.subject_alt_names = vec![SanType::URI(uri.try_into()?)];
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let files = TlsFiles {
         certificate: directory.join("certificate.pem"),
         key: directory.join("key.pem"),
@@ -128,7 +128,7 @@ async fn main() -> Outcome<()> {
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let authority = params.self_signed(&key)?.pem();
     let issuer = Issuer::new(params, key);
     let vault = "spiffe://bailiwick.example/vault/eu/1";

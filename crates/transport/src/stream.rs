@@ -118,7 +118,7 @@ impl StreamState {
         let add = i64::from(bytes);
         let _ = self
             .credit
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |credit| {
+            .try_update(Ordering::AcqRel, Ordering::Acquire, |credit| {
                 Some(credit.saturating_add(add).min(window))
             });
         self.credit_came.notify_one();

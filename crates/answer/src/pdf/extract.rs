@@ -71,7 +71,7 @@ fn parse_string(written: &str) -> Option<Vec<u8>> {
             .collect();
     }
 
-    let mut rest = written.strip_prefix('(')?.strip_suffix(')')?.bytes();
+    let mut rest = written.strip_circumfix('(', ')')?.bytes();
     let mut bytes = Vec::new();
     while let Some(byte) = rest.next() {
         if byte != b'\\' {

@@ -3,7 +3,6 @@
 
 use std::sync::OnceLock;
 
-use harfrust::ShaperData;
 use read_fonts::tables::{cmap::Cmap, head::Head, hhea::Hhea, hmtx::Hmtx};
 use read_fonts::types::GlyphId;
 use read_fonts::{FontRef, ReadError, TableProvider};
@@ -55,8 +54,7 @@ const FIRST_FALLBACK: char = '\u{600}';
 
 /// The tables of a font.
 pub(super) struct Face {
-    pub(super) font: FontRef<'static>,
-    pub(super) shaping: ShaperData,
+    pub(super) shaping: harfrust::Font,
     characters: Cmap<'static>,
     widths: Hmtx<'static>,
     pub(super) header: Head<'static>,
@@ -67,12 +65,11 @@ impl Face {
     fn read(file: &'static [u8]) -> Result<Self, ReadError> {
         let font = FontRef::from_index(file, 0)?;
         Ok(Self {
-            shaping: ShaperData::new(&font),
+            shaping: harfrust::Font::new(file, 0).ok_or(ReadError::InvalidCollectionIndex(0))?,
             characters: font.cmap()?,
             widths: font.hmtx()?,
             header: font.head()?,
             heights: font.hhea()?,
-            font,
         })
     }
 }

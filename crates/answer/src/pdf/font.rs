@@ -5,7 +5,7 @@
 
 use std::sync::LazyLock;
 
-use harfrust::{Direction, Feature, ShapeOptions, UnicodeBuffer, script};
+use harfrust::{Buffer, Direction, Feature, Script, ShapeOptions, ShaperFont};
 use read_fonts::types::Tag;
 use unicode_bidi::{BidiClass, Level, ParagraphBidiInfo, bidi_class};
 
@@ -193,7 +193,7 @@ fn shape_run(text: &str, weight: Weight, level: Level) -> Vec<Glyph> {
 }
 
 fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
-    let mut buffer = UnicodeBuffer::new();
+    let mut buffer = Buffer::new();
     buffer.push_str(text);
     buffer.set_direction(if level.is_rtl() {
         Direction::RightToLeft
@@ -206,23 +206,28 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
         .chars()
         .any(|character| bidi_class(character) == BidiClass::AL)
     {
-        buffer.set_script(script::ARABIC);
+        buffer.set_script(Some(Script::ARABIC));
     }
 
     buffer.guess_segment_properties();
 
     // Latin text has neither optional ligatures nor kerning, and other scripts should match it.
     let features = [b"liga", b"kern"].map(|tag| Feature::new(Tag::new(tag), 0, ..));
-    let face = font.face();
-    let shaper = face.shaping.shaper(&face.font).build();
-    let shaped = shaper.shape(buffer, ShapeOptions::new().features(&features));
-    let infos = shaped.glyph_infos();
+    let shaper = ShaperFont::new(&font.face().shaping);
+    harfrust::shape(
+        &shaper,
+        &mut buffer,
+        ShapeOptions::new().features(&features),
+    )
+    .expect("a new buffer with a direction can be shaped");
+
+    let infos = buffer.glyph_infos();
     let mut starts: Vec<usize> = infos.iter().map(|info| info.cluster as usize).collect();
     starts.sort_unstable();
 
     let mut previous = None;
     let mut glyphs = Vec::new();
-    for (info, position) in infos.iter().zip(shaped.glyph_positions()) {
+    for (info, position) in infos.iter().zip(buffer.glyph_positions()) {
         let start = info.cluster as usize;
         let next = starts.get(starts.partition_point(|other| *other <= start));
         let is_first = previous.replace(start) != Some(start);

@@ -190,7 +190,7 @@ fn tail(log: &Path) -> std::io::Result<String> {
     file.seek(SeekFrom::Start(begin))?;
     let mut bytes = Vec::new();
     file.take(LOG_BYTES).read_to_end(&mut bytes)?;
-    let text = String::from_utf8_lossy(&bytes).into_owned();
+    let text = String::from_utf8_lossy_owned(bytes);
     if begin == 0 {
         return Ok(text);
     }

@@ -220,7 +220,7 @@ mod tests {
             file
         };
 
-        let key = rcgen::KeyPair::generate().unwrap();
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
         let issuer = rcgen::CertificateParams::default().self_signed(&key);
         let mut options = VerifyOptions {
             file: keep("order.xml", "<order/>"),

@@ -48,7 +48,7 @@ pub(super) static IDENTITY: LazyLock<Arc<TlsIdentity>> = LazyLock::new(identity)
 fn identity() -> Arc<TlsIdentity> {
     let folder = tempfile::tempdir().unwrap();
     let file = |name: &str| folder.path().join(name);
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let mut params = rcgen::CertificateParams::default();
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
 

@@ -310,7 +310,7 @@ fn certificates(directory: &Path, size: u64, abroad: Option<u64>) {
 
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let certificate = authority.self_signed(&key).unwrap();
     std::fs::write(directory.join("authority.pem"), certificate.pem()).unwrap();
 
@@ -321,7 +321,7 @@ fn certificates(directory: &Path, size: u64, abroad: Option<u64>) {
         let uri = format!("spiffe://test.example/vault/{region}/v{id}");
         params.subject_alt_names = vec![SanType::URI(uri.try_into().unwrap())];
 
-        let key = KeyPair::generate().unwrap();
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
         let certificate = params.signed_by(&key, &issuer).unwrap();
         std::fs::write(directory.join(format!("v{id}.pem")), certificate.pem()).unwrap();
         std::fs::write(directory.join(format!("v{id}.key")), key.serialize_pem()).unwrap();

@@ -140,18 +140,11 @@ pub(crate) fn decode_text(bytes: &[u8]) -> Option<String> {
         }
     };
 
-    let unit = if is_big_endian {
-        u16::from_be_bytes
+    if is_big_endian {
+        String::from_utf16be(rest).ok()
     } else {
-        u16::from_le_bytes
-    };
-
-    let (pairs, []) = rest.as_chunks::<2>() else {
-        return None;
-    };
-
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-    String::from_utf16(&units).ok()
+        String::from_utf16le(rest).ok()
+    }
 }
 
 #[cfg(test)]

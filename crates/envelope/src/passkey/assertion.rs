@@ -212,7 +212,8 @@ fn der_to_fixed_signature(der: &[u8]) -> Option<[u8; 64]> {
         return None;
     }
     let mut fixed = [0; 64];
-    for (half, number) in fixed.chunks_exact_mut(32).zip([r, s]) {
+    let (halves, _) = fixed.as_chunks_mut::<32>();
+    for (half, number) in halves.iter_mut().zip([r, s]) {
         // DER adds a leading zero before a high bit to mark the number as positive.
         let number = number.strip_prefix(&[0]).unwrap_or(number);
         let start = half.len().checked_sub(number.len())?;

@@ -5,11 +5,8 @@
 
 use std::borrow::Cow;
 
-use mail_parser::decoders::base64::base64_decode;
-use mail_parser::decoders::charsets::map::charset_decoder;
-use mail_parser::decoders::quoted_printable::quoted_printable_decode_char;
-use mail_parser::parsers::MessageStream;
-use mail_parser::{HeaderName, Message, MessageParser, MessagePart, MimeHeaders};
+use mail_parser::decoders::charsets::charset_decoder;
+use mail_parser::{Encoding, Message, MessageParser, PartFlags};
 
 use super::HEADER_BYTES;
 
@@ -91,15 +88,22 @@ impl<'a> Part<'a> {
             && !disposition.is_some_and(|disposition| disposition.is_attachment())
     }
 
+    /// Returns whether the part has more headers than are read.
+    pub(super) fn has_unread_headers(&self) -> bool {
+        let flags = self.headers.root_part().flags();
+        flags.contains(PartFlags::HEADER_LIMIT)
+    }
+
     pub(super) fn is_message(&self) -> bool {
         ["message/rfc822", "message/global"].contains(&self.media_type.as_str())
     }
 
     /// Returns the body without its transfer encoding. A damaged body is returned as it is.
     pub(super) fn contents(&self) -> Cow<'a, [u8]> {
-        let encoding = self.headers.content_transfer_encoding().unwrap_or_default();
+        let encoding = self.headers.root_part().content_transfer_encoding();
+        let encoding = encoding.unwrap_or_default();
         let decoded = match encoding.to_ascii_lowercase().split([' ', ';', '(']).next() {
-            Some("base64") => base64_decode(self.body),
+            Some("base64") => decode_base64(self.body),
             Some("quoted-printable") => Some(unquote(self.body)),
             Some("x-uuencode" | "x-uue" | "uuencode") => uudecode(self.body),
             _ => None,
@@ -131,33 +135,21 @@ impl<'a> Part<'a> {
 
 /// Returns the headers as a message without a body, and the body's position if there is one.
 fn parse_headers(bytes: &[u8]) -> (Message<'_>, Option<usize>) {
-    let parser = MessageParser::new()
-        .with_mime_headers()
-        .header_address(HeaderName::From)
-        .header_text(HeaderName::Subject)
-        .header_date(HeaderName::Date);
-    let mut stream = MessageStream::new(bytes);
-    let mut part = MessagePart::default();
-    let has_body = stream.parse_headers(&parser, &mut part.headers);
-    let headers = Message {
-        parts: vec![part],
-        ..Message::default()
+    let Some(headers) = MessageParser::new().parse_headers(bytes) else {
+        return (Message::default(), None);
     };
-    (headers, has_body.then(|| stream.offset()))
+    let part = headers.root_part();
+    let has_body = !part.flags().contains(PartFlags::NO_BLANK_LINE);
+    let body_start = has_body.then_some(part.offset_body() as usize);
+    (headers, body_start)
 }
 
-/// Rewrites headers that `mail_parser` would misread. It drops letters that are not in UTF-8, and
-/// loses a file name or a boundary that begins on the line after its `=`.
+/// Converts each line of the headers to UTF-8, because `mail_parser` loses other letters.
 fn repair_headers(block: &[u8]) -> String {
-    let mut text = String::new();
-    for line in block.split_inclusive(|byte| *byte == b'\n') {
-        if matches!(line, [b' ' | b'\t', ..]) && without_line_break(text.as_bytes()).ends_with(b"=")
-        {
-            text.truncate(without_line_break(text.as_bytes()).len());
-        }
-        text += &guess_text(line);
-    }
-    text
+    block
+        .split_inclusive(|byte| *byte == b'\n')
+        .map(guess_text)
+        .collect()
 }
 
 /// Decodes text as UTF-8 if it is valid, and as Windows-1252 otherwise.
@@ -192,6 +184,15 @@ fn without_line_break(line: &[u8]) -> &[u8] {
         .unwrap_or(line)
 }
 
+/// Decodes Base64, unless the body has a character that does not belong in it. The library would
+/// skip that character, and return a file that nobody has sent.
+fn decode_base64(body: &[u8]) -> Option<Vec<u8>> {
+    let belongs = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/= \t\r\n".contains(byte);
+    body.iter()
+        .all(belongs)
+        .then(|| Encoding::Base64.decode(body).into_owned())
+}
+
 /// Decodes quoted-printable. Line breaks stay as they are, and so does an `=` that encodes nothing.
 fn unquote(body: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(body.len());
@@ -204,9 +205,10 @@ fn unquote(body: &[u8]) -> Vec<u8> {
 
         while let [first, after @ ..] = rest {
             if let [b'=', high, low, after @ ..] = rest
-                && let Some(byte) = quoted_printable_decode_char(*high, *low)
+                && let Some(high) = char::from(*high).to_digit(16)
+                && let Some(low) = char::from(*low).to_digit(16)
             {
-                bytes.push(byte);
+                bytes.push((high << 4 | low) as u8);
                 rest = after;
             } else {
                 bytes.push(*first);
@@ -273,6 +275,37 @@ mod tests {
             let body = format!("begin 600 a.pdf\r\n{line}\r\n`\r\n");
             assert_eq!(contents(&format!("{body}end\r\n")), b"%PDF-1.7\xff\0");
             assert_eq!(contents(&body), body.as_bytes());
+        }
+    }
+
+    #[test]
+    fn base64_is_decoded_only_if_it_has_no_foreign_character() {
+        let head = "Content-Transfer-Encoding: base64\r\n\r\n";
+        for (body, expected) in [
+            ("JVBE\r\n Ri0xLjc=\r\n", "%PDF-1.7"),
+            ("JVBERg==\r\nLTEuNw==", "%PDF-1.7"),
+            ("JVBE?i0xLjc=", "JVBE?i0xLjc="),
+        ] {
+            let file = format!("{head}{body}");
+            let contents = Part::parse(file.as_bytes()).contents();
+            assert_eq!(contents, expected.as_bytes(), "{body}");
+        }
+    }
+
+    #[test]
+    fn the_body_begins_after_the_first_empty_line() {
+        for (file, expected) in [
+            ("Subject: a\r\n\r\nText: b", "Text: b"),
+            ("Subject: a\r\r\n\r\r\nText", "Text"),
+            ("\r\nText", "Text"),
+            (" \r\nText", "Text"),
+            ("Text without headers", "Text without headers"),
+            ("Account: 7\n", "Account: 7\n"),
+            ("Content-Type: text/plain\r\n", ""),
+            ("", ""),
+        ] {
+            let body = Part::parse(file.as_bytes()).body;
+            assert_eq!(body, expected.as_bytes(), "{file:?}");
         }
     }
 

@@ -3,7 +3,7 @@
 //! Formatted text and embedded Outlook items are not read.
 
 use bailiwick_envelope::order::ATTACHMENTS;
-use mail_parser::decoders::charsets::map::charset_decoder;
+use mail_parser::decoders::charsets::charset_decoder;
 
 use super::part::guess_text;
 

@@ -47,7 +47,7 @@ impl Share<'_> {
         let reserved = if bytes > LARGE_BYTES { total / 4 } else { 0 };
         let mut fits = false;
         // The closure always returns a value, so the update cannot fail.
-        let _ = used.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |used| {
+        let _ = used.try_update(Ordering::Relaxed, Ordering::Relaxed, |used| {
             let others = used - self.bytes;
             fits = bytes == 0 || others + bytes <= total - reserved;
             Some(if fits { others + bytes } else { others })

@@ -31,7 +31,7 @@ impl Authority {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
-        let key = KeyPair::generate().expect("a key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let certificate = params.self_signed(&key).expect("signed");
         let folder = TempDir::new().expect("a folder");
         let path = folder.path().join("authorities.pem");
@@ -52,7 +52,7 @@ impl Authority {
             .expect("after 1970");
         params.not_after = date_time_ymd(1970, 1, 1) + now + lasts;
 
-        let key = KeyPair::generate().expect("a key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let certificate = params.signed_by(&key, &self.issuer).expect("signed");
         let file_path = |end: &str| self.folder.path().join(format!("{role}.{end}"));
         fs::write(file_path("pem"), certificate.pem()).expect("written");

@@ -235,11 +235,9 @@ impl<'a> KnownIds<'a> {
     }
 
     fn tag(&self, index: u16) -> Option<Tag> {
-        let tag = self
-            .tags?
-            .chunks_exact(CONTENT_BYTES)
-            .nth(usize::from(index))?;
-        tag.try_into().ok().filter(|tag| *tag != Tag::default())
+        let (tags, _) = self.tags?.as_chunks::<CONTENT_BYTES>();
+        let tag = *tags.get(usize::from(index))?;
+        (tag != Tag::default()).then_some(tag)
     }
 
     fn compare(

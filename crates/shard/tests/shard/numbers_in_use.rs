@@ -514,7 +514,7 @@ fn a_later_reviewer_decides_on_ordinary_periods_a_day_after_the_certificate() {
         world.catch_up();
 
         let routine = plan(world.now);
-        certify(&mut world, routine, Some(&newcomer).filter(|_| !has_left));
+        certify(&mut world, routine, (!has_left).then_some(&newcomer));
         world.submit(&request);
 
         // The time of the request counts, and not that of the decision.

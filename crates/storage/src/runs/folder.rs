@@ -74,7 +74,7 @@ fn segment_name(store: &str, number: u64) -> String {
 }
 
 fn segment_number(store: &str, name: &str) -> Option<u64> {
-    let digits = name.strip_prefix(store)?.strip_suffix(SUFFIX)?.get(1..)?;
+    let digits = name.strip_circumfix(store, SUFFIX)?.get(1..)?;
     let number = digits.parse().ok()?;
     (segment_name(store, number) == name).then_some(number)
 }

@@ -91,7 +91,7 @@ impl Authority {
             .push(DnType::CommonName, "authority");
         params.not_before = date_time_ymd(2020, 1, 1);
         params.not_after = date_time_ymd(2090, 1, 1);
-        let key = KeyPair::generate().expect("key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("key");
         let certificate = params.self_signed(&key).expect("self-signed");
         Self {
             pem: certificate.pem(),
@@ -153,7 +153,7 @@ impl Authority {
             None => date_time_ymd(claims.years.1, 1, 1),
         };
 
-        let key = KeyPair::generate().expect("key");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("key");
         let certificate = params.signed_by(&key, &self.issuer).expect("signed");
         fs::write(&issued.files.certificate, certificate.pem()).expect("written");
         fs::write(&issued.files.key, key.serialize_pem()).expect("written");

@@ -99,7 +99,7 @@ impl ObjectName {
             chain: next()?,
             group: GroupId(next()?.try_into().ok()?),
             node: NodeId(next()?),
-            after: Some(next()?).filter(|_| text.ends_with(".increment")),
+            after: text.ends_with(".increment").then_some(next()?),
             term: next()?,
             index: next()?,
         };

@@ -36,7 +36,7 @@ pub(super) async fn an_expired_certificate(cluster: &Running) -> anyhow::Result<
     let record = phone("encrypted", "DE", NUMBER, &inside(window(), 5));
     cluster.put(vec![record]).await?;
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let expired = certificate("Court", 2021).self_signed(&key)?;
     let epoc = arrivals::certificate(
         "2026/421",

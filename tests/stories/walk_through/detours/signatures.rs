@@ -57,11 +57,11 @@ fn revocations(issuer: &Issuer<'_, KeyPair>, serial_number: u64) -> anyhow::Resu
 pub(super) async fn of_an_authority(cluster: &Running) -> anyhow::Result<()> {
     let mut root = certificate("Example issuer", 2100);
     root.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let root_key = KeyPair::generate()?;
+    let root_key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let trusted = root.self_signed(&root_key)?.pem();
     let issuer = Issuer::new(root, root_key);
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let issue = |name, end_year| certificate(name, end_year).signed_by(&key, &issuer);
     let files = [
         ("order.txt", "An order".to_owned()),
@@ -104,7 +104,8 @@ pub(super) async fn of_an_authority(cluster: &Running) -> anyhow::Result<()> {
 /// A passkey may be made for a domain above its page's host, but for no other.
 pub(super) async fn a_passkey_for_a_domain(cluster: &Running) -> anyhow::Result<()> {
     let case = Case::with_detours(cluster, "a passkey", &[])?;
-    let key = BASE64_STANDARD.encode(KeyPair::generate()?.subject_public_key_info());
+    let key = BASE64_STANDARD
+        .encode(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?.subject_public_key_info());
     let enrol =
         format!("review enrol --person ada --origin https://review.example.org --key {key}");
 

@@ -325,8 +325,7 @@ impl Day {
         };
         let cases = self.cases.find_cases(&incoming, None);
 
-        let court =
-            Some(letter.court).filter(|_| !letter.is_from_officer && !letter.is_delay_report);
+        let court = (!letter.is_from_officer && !letter.is_delay_report).then_some(letter.court);
         let mailbox = match court {
             Some(_) => "office",
             None if letter.is_delay_report => "postmaster",

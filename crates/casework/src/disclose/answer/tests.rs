@@ -88,7 +88,7 @@ fn an_encrypted_package_has_nothing_in_clear() {
     let folder = tempfile::tempdir().unwrap();
     let profile = profile(folder.path());
     let folder = folder.path();
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let certificate = rcgen::CertificateParams::default()
         .self_signed(&key)
         .unwrap();
@@ -587,7 +587,7 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
     let folder = tempfile::tempdir().unwrap();
     let profile = profile(folder.path());
     let folder = folder.path();
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let certificate = rcgen::CertificateParams::default()
         .self_signed(&key)
         .unwrap();
@@ -622,7 +622,7 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
     assert!(zip.contains("records.csv.p7m") && !zip.contains("192.0.2.7"));
 
     let upload = folder.join("clerk.pem");
-    let clerks_key = rcgen::KeyPair::generate().unwrap();
+    let clerks_key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let clerks = rcgen::CertificateParams::default()
         .self_signed(&clerks_key)
         .unwrap();

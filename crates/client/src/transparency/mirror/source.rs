@@ -66,7 +66,7 @@ impl Source {
         let bytes = self
             .read("checkpoint", bailiwick_tlog::MAX_NOTE_BYTES)
             .await?;
-        Ok(String::from_utf8_lossy(&bytes).into_owned())
+        Ok(String::from_utf8_lossy_owned(bytes))
     }
 
     /// Reads a tile.

@@ -124,7 +124,7 @@ fn an_organisation_with_its_own_issuer_makes_no_certificate_authority() {
     let root = folder.path();
     let mut issuer = rcgen::CertificateParams::default();
     issuer.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
-    let key = rcgen::KeyPair::generate().unwrap();
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let issuer = issuer.self_signed(&key).unwrap().pem();
     std::fs::write(root.join("issuer.pem"), &issuer).unwrap();
 
