@@ -497,6 +497,18 @@ Content-Type: multipart/mixed; boundary=\r\n\t\"b=\"\r\n\r\n\
     }
 
     #[test]
+    fn a_file_name_may_be_folded_after_an_encoded_word() {
+        for (name, expected) in [
+            ("=?utf-8?Q?A?=\r\n =?utf-8?Q?B.pdf?=", "AB.pdf"),
+            ("\"=?utf-8?Q?A?=\r\n =?utf-8?Q?B.pdf?=\"", "AB.pdf"),
+            ("\"=?utf-8?Q?A?=\r\n B.pdf\"", "A B.pdf"),
+        ] {
+            let part = format!("Content-Type: application/pdf; name={name}\r\n\r\nx");
+            assert_eq!(names(&mixed(&[part.as_bytes()])), [expected]);
+        }
+    }
+
+    #[test]
     fn encoded_text_is_decoded() {
         let mail = b"From: a@example.org\nContent-Type: text/plain; charset=iso-8859-1\n\
 Content-Transfer-Encoding: quoted-printable\n\nM=FCnchen\n";

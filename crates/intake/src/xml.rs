@@ -4,10 +4,10 @@
 
 use quick_xml::events::attributes::Attribute;
 use quick_xml::events::{BytesDecl, BytesRef, BytesStart, Event};
-use quick_xml::name::{LocalName, NamespaceError, QName, ResolveResult};
-use quick_xml::{NsReader, XmlVersion};
+use quick_xml::name::{LocalName, NamespaceResolver, QName, ResolveResult};
+use quick_xml::{Reader, XmlVersion};
 
-use crate::element::{Count, Element, TooMuch};
+use crate::element::{Count, ELEMENTS, Element, TooMuch};
 use crate::error::ReadError;
 
 /// The maximum nesting depth. ETSI's messages need 15.
@@ -26,13 +26,12 @@ const SCHEMA_INSTANCE: &str = "http://www.w3.org/2001/XMLSchema-instance";
 /// # Errors
 /// Returns [`ReadError::Unreadable`] with the line and the reason.
 pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
-    let mut reader = NsReader::from_str(text);
-    reader
-        .resolver_mut()
-        .set_max_namespace_bindings(NAMESPACES * DEPTH);
+    let mut resolver = NamespaceResolver::default();
+    resolver.set_max_namespace_bindings(NAMESPACES * DEPTH);
 
     let mut tree = Tree {
-        reader,
+        reader: Reader::from_str(text),
+        resolver,
         text,
         is_ascii: text.is_ascii(),
         open: Vec::new(),
@@ -84,7 +83,9 @@ fn prefix_of(namespace: &str) -> Option<&'static str> {
 }
 
 struct Tree<'a> {
-    reader: NsReader<&'a [u8]>,
+    reader: Reader<&'a [u8]>,
+    /// The namespaces that the open elements declare.
+    resolver: NamespaceResolver,
     text: &'a str,
     /// Whether the whole XML text is ASCII. It is computed once, because it is checked for each
     /// `<?xml ?>` declaration, and a file can have any number of those.
@@ -103,21 +104,10 @@ impl Tree<'_> {
         ReadError::Unreadable(format!("invalid XML: line {line}: {reason}"))
     }
 
-    fn too_many_namespaces(&self) -> ReadError {
-        self.wrong(format!(
-            "an element declares more than {NAMESPACES} namespaces"
-        ))
-    }
-
     /// Processes the next XML event. Returns `false` at the end of the file.
     fn take_event(&mut self) -> Result<bool, ReadError> {
-        let event = self.reader.read_event().map_err(|error| match error {
-            quick_xml::Error::Namespace(NamespaceError::TooManyBindings(_)) => {
-                self.too_many_namespaces()
-            }
-            error => self.wrong(error),
-        })?;
-        match event {
+        let event = self.reader.read_event();
+        match event.map_err(|error| self.wrong(error))? {
             Event::Decl(declaration) => self.check_encoding(&declaration)?,
             Event::DocType(_) => return Err(self.wrong("a document type (DTD) is not accepted")),
             Event::Start(start) => self.begin(&start)?,
@@ -161,35 +151,58 @@ impl Tree<'_> {
             return Err(self.wrong(format!("elements are nested more than {DEPTH} deep")));
         }
 
-        let (namespace, local) = self.reader.resolver().resolve_element(start.name());
+        self.check_attributes(start)?;
+        let declared = self.resolver.push(start);
+        declared.map_err(|error| self.wrong(error))?;
+
+        let (namespace, local) = self.resolver.resolve_element(start.name());
         let name = self.name(namespace, local)?;
         self.within_limits(self.count.add(&name))?;
 
         let mut element = Element::new(name, "");
-        let mut namespaces = 0;
         for attribute in start.attributes() {
             let attribute = attribute.map_err(|error| self.wrong(error))?;
-            if attribute.key.as_namespace_binding().is_none() {
-                self.take_attribute(&attribute, &mut element)?;
-            } else if namespaces == NAMESPACES {
-                return Err(self.too_many_namespaces());
-            } else {
-                namespaces += 1;
-            }
+            self.take_attribute(&attribute, &mut element)?;
         }
 
         self.open.push(element);
         Ok(())
     }
 
-    /// Adds an attribute as a child named `@name`. Schema locations are skipped, and `xsi:type`
-    /// sets the element's type.
+    /// Rejects a tag with a malformed or repeated attribute, or with too many. This must come
+    /// before the resolver reads the tag, because it searches all attributes for each repetition.
+    fn check_attributes(&self, start: &BytesStart<'_>) -> Result<(), ReadError> {
+        let mut namespaces = 0;
+        for (index, attribute) in start.attributes().enumerate() {
+            let attribute = attribute.map_err(|error| self.wrong(error))?;
+            if attribute.key.as_namespace_binding().is_some() {
+                namespaces += 1;
+            }
+
+            if namespaces > NAMESPACES {
+                let reason = format!("an element declares more than {NAMESPACES} namespaces");
+                return Err(self.wrong(reason));
+            }
+            if index > ELEMENTS + NAMESPACES {
+                return Err(self.wrong(TooMuch::Values));
+            }
+        }
+
+        Ok(())
+    }
+
+    /// Adds an attribute as a child named `@name`. Namespace declarations and schema locations are
+    /// skipped, and `xsi:type` sets the element's type.
     fn take_attribute(
         &self,
         attribute: &Attribute<'_>,
         element: &mut Element,
     ) -> Result<(), ReadError> {
-        let resolver = self.reader.resolver();
+        if attribute.key.as_namespace_binding().is_some() {
+            return Ok(());
+        }
+
+        let resolver = &self.resolver;
         let value = attribute
             .normalized_value(XmlVersion::Implicit1_0)
             .map_err(|error| self.wrong(error))?;
@@ -265,6 +278,7 @@ impl Tree<'_> {
         let Some(mut element) = self.open.pop() else {
             return;
         };
+        self.resolver.pop();
         element.trim();
         match self.open.last_mut() {
             Some(parent) => parent.push(element),
@@ -276,7 +290,6 @@ impl Tree<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::element::ELEMENTS;
 
     /// Scanning the whole text for each `<?xml ?>` declaration would take most of an hour in this
     /// test, and days for a file of the maximum size.
@@ -329,7 +342,12 @@ mod tests {
         let children = "<b/>".repeat(10_000);
         let large = format!("<a xmlns='{space}'>{children}</a>");
         let declared = format!("<a{}/>", declarations(NAMESPACES + 1));
-        let flooded = format!("<a{}/>", declarations(NAMESPACES * DEPTH + 1));
+        let attributes = |count| -> String { (0..count).map(|at| format!(" a{at}=''")).collect() };
+        let crowded = format!("<a xmlns='p'{}/>", attributes(2 * ELEMENTS));
+
+        // The resolver would complain about the namespace, after it has searched for each copy.
+        let copies = " a999=''".repeat(1000);
+        let repeated = format!("<a{}{copies} xmlns:xml='p'/>", attributes(1000));
         for (text, reason) in [
             (
                 "<!DOCTYPE a [<!ENTITY b 'c'>]>\n<a>&b;</a>",
@@ -349,7 +367,12 @@ mod tests {
             (&many, "more than 20000"),
             (&large, "names with more than"),
             (&declared, "line 1: an element declares more than 64"),
-            (&flooded, "line 1: an element declares more than 64"),
+            (&crowded, "more than 20000"),
+            (&repeated, "duplicated attribute"),
+            (
+                "<a><b xmlns:x='p'/><x:c/></a>",
+                "the prefix of c is not declared",
+            ),
             ("<", "line 1"),
         ] {
             let refused = parse(text).expect_err(reason).to_string();

@@ -144,12 +144,23 @@ fn parse_headers(bytes: &[u8]) -> (Message<'_>, Option<usize>) {
     (headers, body_start)
 }
 
-/// Converts each line of the headers to UTF-8, because `mail_parser` loses other letters.
+/// Rewrites headers that `mail_parser` would misread. It drops letters that are not in UTF-8, and
+/// ends an unquoted file name at a line break between two encoded words.
 fn repair_headers(block: &[u8]) -> String {
-    block
-        .split_inclusive(|byte| *byte == b'\n')
-        .map(guess_text)
-        .collect()
+    let mut text = String::new();
+    for mut line in block.split_inclusive(|byte| *byte == b'\n') {
+        if matches!(line, [b' ' | b'\t', ..]) && without_line_break(text.as_bytes()).ends_with(b"=")
+        {
+            text.truncate(without_line_break(text.as_bytes()).len());
+
+            // The space between two encoded words is not part of the text.
+            if text.ends_with("?=") && line.trim_ascii_start().starts_with(b"=?") {
+                line = line.trim_ascii_start();
+            }
+        }
+        text += &guess_text(line);
+    }
+    text
 }
 
 /// Decodes text as UTF-8 if it is valid, and as Windows-1252 otherwise.
