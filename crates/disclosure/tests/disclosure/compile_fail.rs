@@ -9,6 +9,7 @@ use std::cmp::Reverse;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use serde_json::Value;
 
@@ -42,35 +43,49 @@ impl Rejection {
     }
 }
 
-/// Returns the folder in which Cargo keeps this test and its libraries.
-fn library_folder() -> PathBuf {
+/// Every library and procedural macro that Cargo has built beside this test, newest first. Each is
+/// in a folder of its own, `build/PACKAGE/HASH/out`, and so is this test.
+static LIBRARIES: LazyLock<Vec<PathBuf>> = LazyLock::new(|| {
     let program = std::env::current_exe().expect("this program has a path");
-    program.parent().expect("it is in a folder").to_owned()
+    let build = program.ancestors().nth(4).expect("it is in Cargo's folder");
+    let mut libraries: Vec<PathBuf> = entries(build)
+        .flat_map(|package| entries(&package))
+        .flat_map(|unit| entries(&unit.join("out")))
+        .filter(|file| {
+            file.extension()
+                .is_some_and(|end| end == "rlib" || end == "so")
+        })
+        .collect();
+    libraries
+        .sort_by_cached_key(|file| Reverse(file.metadata().and_then(|file| file.modified()).ok()));
+    libraries
+});
+
+/// Iterates over the paths in a folder, which need not exist.
+fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    let entries = fs::read_dir(folder).into_iter().flatten();
+    entries.flatten().map(|entry| entry.path())
 }
 
 /// Returns an `--extern` argument for each build of a library, newest first.
 fn extern_arguments(name: &str) -> Vec<String> {
     let prefix = format!("lib{name}-");
-    let mut builds: Vec<_> = fs::read_dir(library_folder())
-        .expect("the folder is readable")
-        .flatten()
-        .filter(|entry| {
-            let file = entry.file_name().to_string_lossy().into_owned();
-            file.starts_with(&prefix) && file.ends_with(".rlib")
-        })
-        .collect();
-    builds.sort_by_key(|entry| Reverse(entry.metadata().and_then(|file| file.modified()).ok()));
-    builds
+    LIBRARIES
         .iter()
-        .map(|entry| format!("--extern={name}={}", entry.path().display()))
+        .filter(|file| {
+            let name = file.file_name().unwrap_or_default();
+            name.to_string_lossy().starts_with(&prefix)
+        })
+        .map(|file| format!("--extern={name}={}", file.with_extension("rmeta").display()))
         .collect()
 }
 
 /// Compiles a file and returns its errors.
 fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> {
+    let folders = LIBRARIES.iter().filter_map(|file| file.parent());
     let output = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
         .args(["--edition=2024", "--emit=metadata", "--error-format=json"])
-        .arg(format!("-Ldependency={}", library_folder().display()))
+        .args(folders.map(|folder| format!("-Ldependency={}", folder.display())))
         .args(externs)
         .arg("--out-dir")
         .args([scratch, source])
@@ -101,7 +116,7 @@ fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> 
 }
 
 /// Finds the builds of `bailiwick_types` and `rand` that belong to the newest build of this crate.
-/// The folder may have several versions of a library, and builds from earlier commands.
+/// Cargo may have kept several versions of a library, and builds from earlier commands.
 fn matching_libraries(scratch: &Path) -> [String; 3] {
     let control = scratch.join("control.rs");
     fs::write(&control, CONTROL).expect("the folder is writable");
