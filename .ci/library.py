@@ -255,6 +255,9 @@ class Printer:
 
     def type(self, value):
         kind, inner = variant(value)
+        # `Infallible` is another name for the type `!`, and the released items were recorded under that name.
+        if (kind, inner) == ("primitive", "never"):
+            return "Infallible"
         if kind in ("generic", "primitive", "lifetime"):
             return inner
         if kind == "type":
