@@ -210,6 +210,10 @@ impl Tree<'_> {
         let (namespace, local) = resolver.resolve_attribute(attribute.key);
         if namespace == ResolveResult::Bound(quick_xml::name::Namespace(SCHEMA_INSTANCE)) {
             match local.as_ref() {
+                // Two prefixes may stand for the same namespace.
+                "type" if element.kind.is_some() => {
+                    return Err(self.wrong("an element has two types"));
+                }
                 "type" => {
                     let (namespace, local) = resolver.resolve(QName(value.trim()), true);
                     let kind = self.name(namespace, local)?;
@@ -217,7 +221,9 @@ impl Tree<'_> {
                     element.kind = Some(kind);
                     return Ok(());
                 }
-                "schemaLocation" | "noNamespaceSchemaLocation" => return Ok(()),
+                "schemaLocation" | "noNamespaceSchemaLocation" => {
+                    return self.within_limits(self.count.add(""));
+                }
                 _ => {}
             }
         }
@@ -236,7 +242,12 @@ impl Tree<'_> {
         namespace: ResolveResult<'_>,
         local: LocalName<'_>,
     ) -> Result<String, ReadError> {
+        // These signs would let a name pass for an attribute, or for one of another namespace.
         let local = local.into_inner();
+        if local.contains([':', '@', '{', '}']) {
+            return Err(self.wrong("a name has a sign that XML does not allow"));
+        }
+
         match namespace {
             ResolveResult::Bound(namespace) => Ok(short_name(namespace.into_inner(), local)),
             ResolveResult::Unbound => Ok(format!("{{}}{local}")),
@@ -348,6 +359,10 @@ mod tests {
         // The resolver would complain about the namespace, after it has searched for each copy.
         let copies = " a999=''".repeat(1000);
         let repeated = format!("<a{}{copies} xmlns:xml='p'/>", attributes(1000));
+        let schema = format!("xmlns:i='{SCHEMA_INSTANCE}' xmlns:j='{SCHEMA_INSTANCE}'");
+        let typed_twice = format!("<a {schema} i:type='b' j:type='c'/>");
+        let child = "<b i:schemaLocation='' j:schemaLocation=''/>";
+        let located = format!("<a {schema}>{}</a>", child.repeat(ELEMENTS / 2));
         for (text, reason) in [
             (
                 "<!DOCTYPE a [<!ENTITY b 'c'>]>\n<a>&b;</a>",
@@ -369,6 +384,10 @@ mod tests {
             (&declared, "line 1: an element declares more than 64"),
             (&crowded, "more than 20000"),
             (&repeated, "duplicated attribute"),
+            (&typed_twice, "two types"),
+            (&located, "more than 20000"),
+            ("<c:task:Value xmlns:c='p'/>", "a name has a sign"),
+            ("<a><@b/></a>", "a name has a sign"),
             (
                 "<a><b xmlns:x='p'/><x:c/></a>",
                 "the prefix of c is not declared",
