@@ -159,7 +159,7 @@ pub fn new_tls_key() -> Result<Zeroizing<String>, CeremonyError> {
     Ok(Zeroizing::new(new_key_pair()?.serialize_pem()))
 }
 
-/// Makes a key on P-256. The library's own choice is P-384, with which handshakes take longer.
+/// Makes a key on P-256. The default of rcgen is P-384, with which handshakes take longer.
 fn new_key_pair() -> Result<KeyPair, rcgen::Error> {
     KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
 }

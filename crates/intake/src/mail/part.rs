@@ -195,8 +195,8 @@ fn without_line_break(line: &[u8]) -> &[u8] {
         .unwrap_or(line)
 }
 
-/// Decodes Base64, unless the body has a character that does not belong in it. The library would
-/// skip that character, and return a file that nobody has sent.
+/// Decodes Base64, or returns `None` if the body has a character that Base64 does not use.
+/// `mail_parser` would skip such a character, so a damaged attachment would get other bytes.
 fn decode_base64(body: &[u8]) -> Option<Vec<u8>> {
     let belongs = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/= \t\r\n".contains(byte);
     body.iter()
