@@ -56,6 +56,8 @@ impl<'a> Part<'a> {
         let mut child = Self::parse(bytes);
         if self.media_type == "multipart/digest" && child.headers.content_type().is_none() {
             "message/rfc822".clone_into(&mut child.media_type);
+        } else if is_bare_text(&child.headers, bytes) {
+            child.body = bytes;
         }
         child
     }
@@ -142,6 +144,20 @@ fn parse_headers(bytes: &[u8]) -> (Message<'_>, Option<usize>) {
     let has_body = !part.flags().contains(PartFlags::NO_BLANK_LINE);
     let body_start = has_body.then_some(part.offset_body() as usize);
     (headers, body_start)
+}
+
+/// Returns whether a child's sender has left out both its headers and the empty line before its
+/// text. Only MIME's own headers count, because a text can have a line such as `Withdrawn: …`.
+fn is_bare_text(headers: &Message<'_>, bytes: &[u8]) -> bool {
+    let mut lines = bytes.split(|byte| *byte == b'\n');
+    if lines.next().is_none_or(|line| line.trim_ascii().is_empty()) {
+        return false;
+    }
+
+    !headers.headers().iter().any(|header| {
+        let name = header.raw_name().to_ascii_lowercase();
+        name.starts_with("content-") || name == "mime-version"
+    })
 }
 
 /// Rewrites headers that `mail_parser` would misread. It drops letters that are not in UTF-8, and
@@ -318,6 +334,43 @@ mod tests {
             let body = Part::parse(file.as_bytes()).body;
             assert_eq!(body, expected.as_bytes(), "{file:?}");
         }
+    }
+
+    #[test]
+    fn a_child_without_headers_keeps_its_whole_text() {
+        let parent = Part::parse(b"Content-Type: multipart/mixed; boundary=b\r\n\r\n");
+        for text in [
+            "We withdraw the order.\r\nFrom: court@example.org",
+            "From: court@example.org\r\nWe withdraw the order.\r\n",
+            "We withdraw the order.\r\n\r\nThe court",
+            "WITHDRAWN: 26-mj-4071\r\n\r\nThe court",
+            "https://court.example/26-mj-4071\r\n\r\nThe court",
+        ] {
+            let body = parent.child(text.as_bytes()).body;
+            assert_eq!(body, text.as_bytes(), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn a_childs_headers_are_not_its_text() {
+        let parent = Part::parse(b"Content-Type: multipart/mixed; boundary=b\r\n\r\n");
+        for (child, expected) in [
+            ("\r\nText", "Text"),
+            ("MIME-Version: 1.0\r\n\r\nText", "Text"),
+            ("Stray\r\nContent-Type: text/plain\r\n\r\nText", "Text"),
+            ("Content-Type: text/plain\r\n", ""),
+        ] {
+            let body = parent.child(child.as_bytes()).body;
+            assert_eq!(body, expected.as_bytes(), "{child:?}");
+        }
+    }
+
+    #[test]
+    fn a_digests_message_begins_after_the_empty_line() {
+        let digest = Part::parse(b"Content-Type: multipart/digest; boundary=b\r\n\r\n");
+        let child = digest.child(b"Message 1\r\n\r\nFrom: court@example.org\r\n");
+        assert!(child.is_message());
+        assert_eq!(child.body, b"From: court@example.org\r\n");
     }
 
     #[test]
