@@ -12,7 +12,7 @@ use serde::de::{DeserializeSeed, Error, MapAccess, SeqAccess, Visitor};
 
 use crate::element::{Count, Element};
 use crate::error::ReadError;
-use crate::xml::{MESSAGE, short_name};
+use crate::xml::{MESSAGE, is_local_name, short_name};
 
 /// 2^53, the magnitude from which floating-point parsing rounds integers. A rounded account id
 /// would name a different account.
@@ -65,14 +65,14 @@ impl Scope<'_> {
         }
     }
 
-    /// Returns the normalised form of a name. Attributes, and names with an undeclared prefix, are
-    /// returned unchanged.
+    /// Returns the normalised form of a name. Attributes, malformed names, and names with an
+    /// undeclared prefix are returned unchanged.
     fn name(&self, written: &str) -> String {
         let (prefix, local) = written.split_once(':').unwrap_or(("", written));
         let is_name = written.starts_with(|first: char| first.is_alphabetic() || first == '_');
-        match self.find(prefix).filter(|_| is_name) {
-            Some(beginning) => format!("{beginning}{local}"),
-            None => written.to_owned(),
+        match self.find(prefix) {
+            Some(beginning) if is_name && is_local_name(local) => format!("{beginning}{local}"),
+            _ => written.to_owned(),
         }
     }
 }
@@ -234,8 +234,8 @@ impl<'de> Visitor<'de> for Node<'_> {
 fn type_name(text: &str, scope: &Scope<'_>) -> String {
     let qualified = text.strip_prefix('{').and_then(|rest| rest.split_once('}'));
     match qualified {
-        Some((namespace, local)) => short_name(namespace, local),
-        None => scope.name(text),
+        Some((namespace, local)) if is_local_name(local) => short_name(namespace, local),
+        _ => scope.name(text),
     }
 }
 
@@ -292,6 +292,21 @@ mod tests {
         assert_eq!(names(other), ["{urn:x}Value"]);
         assert_eq!(names(object), ["{urn:x}CountryCode"]);
         assert_eq!(typed.kind.as_deref(), Some("task:LITaskObject"));
+    }
+
+    #[test]
+    fn a_second_colon_does_not_lead_into_another_namespace() {
+        let core = "http://uri.etsi.org/03120/common/2019/10/Core";
+        let kind = format!("{{{core}}}task:LDTaskObject");
+        let text =
+            format!(r#"{{"@xmlns:c": "{core}", "c:task:Value": {{"@xsi:type": "{kind}"}}}}"#);
+        let root = parse(&text).expect("JSON");
+
+        let [value] = root.children() else {
+            panic!("{root:?}");
+        };
+        assert_eq!(value.name, "c:task:Value");
+        assert_eq!(value.kind, Some(kind));
     }
 
     #[test]

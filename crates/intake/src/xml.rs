@@ -55,6 +55,12 @@ pub(crate) fn short_name(namespace: &str, local: &str) -> String {
     }
 }
 
+/// Returns whether a name without its prefix is free of the signs that would let it pass for an
+/// attribute, or for a name of another namespace.
+pub(crate) fn is_local_name(local: &str) -> bool {
+    !local.contains([':', '@', '{', '}'])
+}
+
 /// Returns the prefix that the JSON encoding of TS 103 120 uses for a namespace. The year in a
 /// namespace only identifies the schema version, and is ignored.
 fn prefix_of(namespace: &str) -> Option<&'static str> {
@@ -229,7 +235,7 @@ impl Tree<'_> {
         }
 
         let name = match namespace {
-            ResolveResult::Unbound => local.into_inner().to_owned(),
+            ResolveResult::Unbound => self.local_name(local)?.to_owned(),
             bound => self.name(bound, local)?,
         };
         self.within_limits(self.count.add(&name))?;
@@ -242,12 +248,7 @@ impl Tree<'_> {
         namespace: ResolveResult<'_>,
         local: LocalName<'_>,
     ) -> Result<String, ReadError> {
-        // These signs would let a name pass for an attribute, or for one of another namespace.
-        let local = local.into_inner();
-        if local.contains([':', '@', '{', '}']) {
-            return Err(self.wrong("a name has a sign that XML does not allow"));
-        }
-
+        let local = self.local_name(local)?;
         match namespace {
             ResolveResult::Bound(namespace) => Ok(short_name(namespace.into_inner(), local)),
             ResolveResult::Unbound => Ok(format!("{{}}{local}")),
@@ -255,6 +256,14 @@ impl Tree<'_> {
                 Err(self.wrong(format!("the prefix of {local} is not declared")))
             }
         }
+    }
+
+    fn local_name<'n>(&self, local: LocalName<'n>) -> Result<&'n str, ReadError> {
+        let local = local.into_inner();
+        if !is_local_name(local) {
+            return Err(self.wrong("a name has a sign that XML does not allow"));
+        }
+        Ok(local)
     }
 
     fn within_limits(&self, counted: Result<(), TooMuch>) -> Result<(), ReadError> {
@@ -388,6 +397,7 @@ mod tests {
             (&located, "more than 20000"),
             ("<c:task:Value xmlns:c='p'/>", "a name has a sign"),
             ("<a><@b/></a>", "a name has a sign"),
+            ("<a {x}b='1'/>", "a name has a sign"),
             (
                 "<a><b xmlns:x='p'/><x:c/></a>",
                 "the prefix of c is not declared",
