@@ -250,6 +250,15 @@ fn parse_listing(text: &str) -> anyhow::Result<ListObjectsV2Response> {
         .split_once("<ListBucketResult")
         .and_then(|(_, rest)| rest.split_once('>'))
         .context("it has no ListBucketResult")?;
+
+    // Servers fill these unused elements in ways that the library rejects. It skips unknown ones.
+    let mut content = content.to_owned();
+    for name in ["LastModified", "MaxKeys", "Owner"] {
+        content = content
+            .replace(&format!("<{name}"), "<Unused")
+            .replace(&format!("</{name}"), "</Unused");
+    }
+
     let root = r#"<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">"#;
     Ok(ListObjectsV2::parse_response(&format!("{root}{content}"))?)
 }
@@ -258,4 +267,33 @@ fn parse_listing(text: &str) -> anyhow::Result<ListObjectsV2Response> {
 fn element<'a>(body: &'a [u8], tag: &str) -> Option<&'a str> {
     let (_, rest) = str::from_utf8(body).ok()?.split_once(&format!("<{tag}>"))?;
     Some(rest.split_once('<')?.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unused_elements_cannot_make_a_listing_fail() -> anyhow::Result<()> {
+        for (in_listing, in_object) in [
+            ("", "<LastModified>2027-01-08T12:00:00.000Z</LastModified>"),
+            ("", "<LastModified>2027-01-08 12:00:00</LastModified>"),
+            ("", "<LastModified>Fri, 08 Jan 2027</LastModified>"),
+            ("", "<LastModified/>"),
+            ("", "<Owner><DisplayName>backups</DisplayName></Owner>"),
+            ("<MaxKeys>100000</MaxKeys>", ""),
+        ] {
+            let text = format!(
+                "<ListBucketResult>{in_listing}<Contents><Key>Owner</Key>{in_object}\
+                 <Size>7</Size></Contents></ListBucketResult>"
+            );
+
+            let page = parse_listing(&text).with_context(|| text.clone())?;
+            assert_eq!(page.contents.len(), 1, "{text}");
+            assert_eq!(page.contents[0].key, "Owner", "{text}");
+            assert_eq!(page.contents[0].size, Some(7), "{text}");
+        }
+
+        Ok(())
+    }
 }
