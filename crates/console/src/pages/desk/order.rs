@@ -272,9 +272,10 @@ impl<'a> OrderCheck<'a> {
         query: &str,
     ) -> Result<Self, PageError> {
         let (evidence, mut search) = evidence(visit, draft, status).await?;
-        if query == "only=accounts"
-            && matches!(&status.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
-        {
+        let has_accounts = status
+            .whole()
+            .is_some_and(|order| !accounts_of(&order.scope.subjects).is_empty());
+        if query == "only=accounts" && has_accounts {
             search.clear();
         }
 
@@ -310,7 +311,7 @@ impl<'a> OrderCheck<'a> {
         let people = if search.is_empty() || !problems.is_empty() {
             Vec::new()
         } else {
-            people(visit, draft, &search, &mut problems).await?
+            people(visit, draft, &search, has_accounts, &mut problems).await?
         };
 
         let order = match &status.order {
@@ -517,6 +518,7 @@ async fn people(
     visit: &Visit,
     draft: &OrderDraft,
     searchable: &[Jurisdiction],
+    has_accounts: bool,
     problems: &mut Vec<Problem>,
 ) -> Result<Vec<SearchResults>, PageError> {
     let people = match found::people(visit, draft).await {
@@ -538,7 +540,12 @@ async fn people(
             .iter()
             .any(|found| found.jurisdiction == *jurisdiction)
     };
-    let goes_on = draft.is_preservation() && !searchable.iter().all(has_result);
+    let goes_on = if draft.is_preservation() {
+        !searchable.iter().all(has_result)
+    } else {
+        // The order's accounts must be entered even if the search has found nobody.
+        has_accounts
+    };
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
             command: Some(command),

@@ -224,6 +224,39 @@ fn found(people: &[(&str, &str)]) -> String {
     file.to_string()
 }
 
+#[tokio::test]
+async fn an_orders_accounts_are_entered_although_its_search_found_nobody() {
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let (account, number) = ("account-4711", "+33612345678");
+    let order = signed(&ORDER.replace(account, &format!(r#"{number}", "{account}"#)));
+
+    let (path, page) = dropped(&world, &[found(&[]).as_bytes(), order.as_bytes()], &mila).await;
+    let button = format!("{}</button>", Language::English.of(desk::ENTER));
+    let result = desk::people_found(Language::English, number, "DE", 0);
+    assert_says(&page, &[&button, &result]);
+    assert!(!page.text.contains("data_not_held"), "{}", page.text);
+
+    let fields = [
+        ("found", "true"),
+        ("place", "DE"),
+        ("recipient", "desk-1"),
+        ("account", account),
+        ("account", number),
+        ("kind", "ip"),
+    ];
+    let page = world.post(&format!("{path}/enter"), &fields, &mila).await;
+    assert_says(&page, &[REQUEST, Language::English.of(desk::ENTERED)]);
+
+    let entered = desk.entered.lock().expect("unpoisoned");
+    let [(_, ask)] = &entered[..] else {
+        panic!("{} were entered", entered.len());
+    };
+    assert_eq!(ask.subjects, Some(vec![account.to_owned()]));
+    assert_eq!(ask.search, None);
+}
+
 /// A search result file is not one of the authority's originals, and is useless without its order.
 #[tokio::test]
 async fn clerk_chooses_a_found_subject_and_enters_the_order() {
