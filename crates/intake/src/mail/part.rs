@@ -10,6 +10,18 @@ use mail_parser::{Encoding, Message, MessageParser, PartFlags};
 
 use super::HEADER_BYTES;
 
+/// The headers that describe a part.
+const MIME_HEADERS: [&str; 8] = [
+    "content-description",
+    "content-disposition",
+    "content-id",
+    "content-language",
+    "content-location",
+    "content-transfer-encoding",
+    "content-type",
+    "mime-version",
+];
+
 /// An e-mail, or a part of one.
 pub(super) struct Part<'a> {
     /// The headers, as a message without a body.
@@ -154,10 +166,10 @@ fn is_bare_text(headers: &Message<'_>, bytes: &[u8]) -> bool {
         return false;
     }
 
-    !headers.headers().iter().any(|header| {
-        let name = header.raw_name().to_ascii_lowercase();
-        name.starts_with("content-") || name == "mime-version"
-    })
+    !headers
+        .headers()
+        .iter()
+        .any(|header| MIME_HEADERS.contains(&header.raw_name().to_ascii_lowercase().as_str()))
 }
 
 /// Rewrites headers that `mail_parser` would misread. It drops letters that are not in UTF-8, and
@@ -343,6 +355,7 @@ mod tests {
             "We withdraw the order.\r\nFrom: court@example.org",
             "From: court@example.org\r\nWe withdraw the order.\r\n",
             "We withdraw the order.\r\n\r\nThe court",
+            "We withdraw the order.\r\nContent-Data: not needed\r\n\r\nThe court",
             "WITHDRAWN: 26-mj-4071\r\n\r\nThe court",
             "https://court.example/26-mj-4071\r\n\r\nThe court",
         ] {
@@ -357,6 +370,7 @@ mod tests {
         for (child, expected) in [
             ("\r\nText", "Text"),
             ("MIME-Version: 1.0\r\n\r\nText", "Text"),
+            ("Content-Type : text/plain\r\n\r\nText", "Text"),
             ("Stray\r\nContent-Type: text/plain\r\n\r\nText", "Text"),
             ("Content-Type: text/plain\r\n", ""),
         ] {
