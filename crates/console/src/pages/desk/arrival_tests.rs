@@ -380,6 +380,23 @@ async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
 }
 
 #[tokio::test]
+async fn a_preservation_with_an_account_is_not_denied_after_an_empty_search() {
+    for (subjects, is_denied) in [("+33612345678", true), ("+33612345678\nИван", false)] {
+        let world = World::at(&desk("accepts_call_backs = true"));
+        let mila = world.cookie();
+        let (order, _) = dropped(&world, &[SCAN], &mila).await;
+        let fields = [("aim", "preserve"), ("scope.subjects", subjects)];
+        type_in(&world, &order, &fields, &mila).await;
+
+        let nobody = super::tests::found(&[]);
+        let (_, page) = dropped(&world, &[nobody.as_bytes(), SCAN], &mila).await;
+        let result = crate::words::desk::people_found(Language::English, "+33612345678", "DE", 0);
+        assert_says(&page, &[&result]);
+        assert_eq!(page.text.contains("data_not_held"), is_denied, "{subjects}");
+    }
+}
+
+#[tokio::test]
 async fn a_preservation_needs_no_offence_and_no_period() {
     let desk = desk("accepts_call_backs = true");
     let world = World::at(&desk);

@@ -540,12 +540,10 @@ async fn people(
             .iter()
             .any(|found| found.jurisdiction == *jurisdiction)
     };
-    let goes_on = if draft.is_preservation() {
-        !searchable.iter().all(has_result)
-    } else {
-        // The order's accounts must be entered even if the search has found nobody.
-        has_accounts
-    };
+    let awaits_search = draft.is_preservation() && !searchable.iter().all(has_result);
+
+    // The order's accounts may have records even if the search has found nobody.
+    let goes_on = has_accounts || awaits_search;
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
             command: Some(command),

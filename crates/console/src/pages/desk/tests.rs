@@ -207,7 +207,7 @@ async fn an_approved_search_says_what_comes_next() {
 
 /// Builds a search result file for one phone number. Each entry of `people` is a digit for the
 /// pseudonym and the time since when that person had the number.
-fn found(people: &[(&str, &str)]) -> String {
+pub(super) fn found(people: &[(&str, &str)]) -> String {
     let person = |(digit, since): &(&str, &str)| {
         json!({
             "subject": digit.repeat(32), "records": 1, "first": since, "last": since, "proofs": [],
