@@ -11,6 +11,9 @@ use crate::timeline::Stage;
 use crate::today::next_number;
 use crate::world::{Account, End, Holding, Place, World};
 
+/// A number that no user of any world has.
+const UNUSED_NUMBER: &str = "+4915123456789";
+
 struct Court<'a> {
     story: &'a Story,
     random: &'a mut Random,
@@ -86,6 +89,7 @@ pub(crate) fn invent(story: &Story, random: &mut Random) -> Vec<Order> {
         ]);
     }
 
+    orders.push(court.beside_unused_number(is_odd));
     court.issue(orders, "")
 }
 
@@ -635,6 +639,19 @@ impl Court<'_> {
         self.fill(&mut order, numbers, 5);
         self.fill(&mut order, addresses, 10);
         order
+    }
+
+    /// The search finds nobody, so the answer rests on the order's accounts alone.
+    fn beside_unused_number(&mut self, is_typed: bool) -> Order {
+        let to = minute(self.story.world.now);
+        let from = to - 90 * DAY;
+        let mut targets = self.accounts(4, "DE", &[]);
+        targets.push(Target::Number(UNUSED_NUMBER.to_owned()));
+        Order {
+            targets,
+            is_typed,
+            ..self.order(Window { from, to })
+        }
     }
 
     /// An order about one target often ends without any record, and gets another kind of letter.

@@ -170,6 +170,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             Case::StatedNumber,
             Case::DateInTheEast,
             Case::DateInTheWest,
+            Case::AccountsBesideEmptySearch,
             Case::OvertakenLogin,
             Case::Restored,
             Case::SpoiltAnswer,
@@ -550,6 +551,9 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
 
     if !order.is_refused {
         judge.check_records(&records, &links, order.places);
+    }
+    if order.is_typed && order.has_empty_search(judge.world) && !records.is_empty() {
+        judge.meet(Case::AccountsBesideEmptySearch, "");
     }
     if let Some(pdf) = &answer.early_letter {
         letter::check(judge, pdf, &[], Kind::Early)?;

@@ -219,6 +219,12 @@ impl Order {
         self.targets.iter().any(Target::needs_search)
     }
 
+    /// Returns whether the order needs a search that can find nobody.
+    pub(crate) fn has_empty_search(&self, world: &World) -> bool {
+        let mut searched = self.targets.iter().filter(|target| target.needs_search());
+        self.needs_search() && searched.all(|target| self.possible(world, target).is_empty())
+    }
+
     pub(crate) fn has_refused_search(&self, target: &Target) -> bool {
         target.needs_search() && self.searched != self.places
     }

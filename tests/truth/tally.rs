@@ -88,6 +88,8 @@ pub(crate) enum Case {
     UserInTwoJurisdictions,
     /// One of two jurisdictions refuses to search.
     RefusedSearch,
+    /// An order typed in the console gets records of its accounts, although its search finds nobody.
+    AccountsBesideEmptySearch,
     /// A concealed number is disclosed.
     ConcealedNumber,
     /// A number that came through `POST /v1/numbers` is disclosed.
