@@ -136,7 +136,14 @@ pub fn content<'a>(
 
     if view.is_some_and(|view| view.case.is_some()) && order.scope.is_none() && draft.is_denial() {
         warnings.push(
-            "this letter speaks of the whole order. If the request asks for less, give the order with --order",
+            "only the order shows whether the request has asked for all of it: give it with --order",
+        );
+    }
+
+    let is_search = view.is_some_and(|view| view.request.purpose == Purpose::Search);
+    if is_search && coverage.has_other_targets && draft.is_denial() {
+        warnings.push(
+            "the letter promises an answer for the order's other targets: see that they are entered",
         );
     }
 

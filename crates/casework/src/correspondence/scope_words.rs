@@ -7,7 +7,7 @@ use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::{Category, Jurisdiction};
 
 use crate::texts::scope as text;
-pub(crate) use crate::texts::scope::{NO_INFERENCE, OTHER_TARGETS, SAME_TARGETS};
+pub(crate) use crate::texts::scope::{NO_INFERENCE, ONLY_NAMED_PORT, OTHER_TARGETS, SAME_TARGETS};
 
 /// Names the targets of a request, or leaves a blank for them if they are not known.
 pub(crate) fn name_targets(targets: &[String], language: Language) -> String {

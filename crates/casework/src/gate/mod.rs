@@ -26,6 +26,7 @@ use bailiwick_answer::package::{AnswerRecord, Package, PackageError};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::desk::LetterText;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestState};
 
 use crate::letter::{Content, Draft};
@@ -152,7 +153,11 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
     if is_denial {
         let view = draft.view.ok_or(Obstacle::NotEntered)?;
         facts.check_denial(view)?;
-        if facts.unanswered_place().is_some() {
+
+        // A search says nothing about the order's accounts.
+        let may_omit_accounts =
+            view.request.purpose == Purpose::Search && draft.order.may_name_unknown_account();
+        if may_omit_accounts || facts.unanswered_place().is_some() {
             coverage.leave_out_jurisdiction();
         }
     }

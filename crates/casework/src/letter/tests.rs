@@ -723,6 +723,51 @@ fn a_search_that_found_nobody_is_answered_and_not_refused() {
 }
 
 #[test]
+fn every_denial_of_a_search_for_an_address_says_once_that_it_concerns_only_the_port() {
+    let mut search = view(RequestState::Delivered);
+    search.request.purpose = Purpose::Search;
+
+    for (kind, expected) in [(Category::Ip, 1), (Category::Phone, 0)] {
+        search.request.scope[0].categories = vec![kind];
+        for (annex_iii, has_other_targets) in [(false, true), (true, true), (true, false)] {
+            let options = LetterRequest {
+                code: Some("data_not_held".to_owned()),
+                annex_iii,
+                ..LetterRequest::default()
+            };
+            let coverage = Coverage {
+                has_other_targets,
+                ..Coverage::default()
+            };
+            let text = text_about(&search, &options, &coverage);
+            assert_eq!(text.matches("Quellport").count(), expected, "{text}");
+        }
+    }
+
+    search.request.scope[0].categories = vec![Category::Ip];
+    let language = Language::German;
+    let whole = at_desk(&search, Reply::nobody_found(&search, language), language);
+    assert_eq!(whole.matches("Quellport").count(), 1, "{whole}");
+}
+
+#[test]
+fn the_clerk_is_reminded_of_the_targets_that_a_search_leaves_open() {
+    let mut search = view(RequestState::NoData);
+    search.request.purpose = Purpose::Search;
+
+    for has_other_targets in [true, false] {
+        let coverage = Coverage {
+            has_other_targets,
+            ..Coverage::default()
+        };
+        let options = LetterRequest::default();
+        let letter = super::write(&profile(), &options, &order(), Some(&search), &coverage);
+        let warnings = letter.unwrap().warnings.join("\n");
+        assert_eq!(warnings.contains("other targets"), has_other_targets);
+    }
+}
+
+#[test]
 fn a_request_that_lapsed_unfinished_does_not_call_its_order_expired() {
     let sent_back = AssessedDisposition::Incomplete { rule: 8 };
     for (assessment, said) in [

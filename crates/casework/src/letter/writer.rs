@@ -19,7 +19,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::DataCategory;
-use bailiwick_types::{RequestState, Timestamp};
+use bailiwick_types::{Category, RequestState, Timestamp};
 
 use crate::correspondence::{OrderSaid, scope_words};
 use crate::holds::confirmation::preserved_until;
@@ -114,6 +114,17 @@ impl Writer<'_> {
         sentences
     }
 
+    /// Returns the reservation that a search which has found nobody for an address concerns only
+    /// the order's port.
+    fn port_reservation(&self) -> Option<String> {
+        let scope = &self.facts?.request.scope;
+        let has_address = scope
+            .iter()
+            .any(|line| line.categories.contains(&Category::Ip));
+        (self.clearance.found_nobody && has_address)
+            .then(|| self.language.of(scope_words::ONLY_NAMED_PORT).to_owned())
+    }
+
     /// Collects the facts from which the reasons and the legal basis of a refusal are written.
     pub(super) fn grounds(&self) -> Grounds {
         let case = self.facts.and_then(|facts| facts.case);
@@ -169,6 +180,7 @@ impl Writer<'_> {
         let mut scope = self.scope_sentences();
         scope.extend_from_slice(sentences);
 
+        let port_reservation = self.port_reservation();
         let clearance = self.clearance;
         scope.extend(clearance.reservations);
 
@@ -188,6 +200,11 @@ impl Writer<'_> {
         } else {
             self.reply.letter(found_nothing, self.is_part)
         };
+
+        // That letter has the reservation in its body.
+        if letter != Letter::NobodyFound {
+            scope.extend(port_reservation);
+        }
 
         let is_silent_about_part = matches!(
             letter,
@@ -260,6 +277,7 @@ impl Writer<'_> {
         }
         explanation.extend(self.scope_sentences());
         explanation.extend_from_slice(&self.clearance.reservations);
+        explanation.extend(self.port_reservation());
 
         let form = Impossibility {
             certificate: form.certificate,

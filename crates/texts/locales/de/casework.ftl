@@ -12,6 +12,7 @@ scope-same-targets = Unsere weiteren Antworten auf diese Anordnung können diese
 scope-no-inference = Diese Ablehnung besagt nicht, ob oder wo zu einer dieser Kennungen Daten gespeichert sind.
 scope-reply-concerns-following-identifiers = Diese Antwort betrifft folgende Kennungen aus Ihrer Anordnung:
 scope-covers-only-records-keep = Sie umfasst nur die Daten, die wir in folgendem Rechtsraum aufbewahren:
+scope-only-named-port = Wo Ihre Anordnung einen Quellport nennt, gilt das Ergebnis für diesen Port; andere können die Adresse benutzt haben.
 scope-phone = Telefonnummern
 scope-ip = IP-Adressen
 scope-period-checked = Geprüft haben wir die Zeit von { $from } bis vor { $to } ({ $kinds }).

@@ -12,6 +12,7 @@ scope-same-targets = Our other replies to this order may concern the same identi
 scope-no-inference = This refusal does not say whether we hold data about any of them, or where.
 scope-reply-concerns-following-identifiers = This reply concerns the following identifiers in your order:
 scope-covers-only-records-keep = It covers only the records that we keep in the following jurisdiction:
+scope-only-named-port = Where your order names a source port, the result applies to that port, and others may have used the address.
 scope-phone = phone numbers
 scope-ip = IP addresses
 

@@ -1153,7 +1153,7 @@ desk-search-hint = The order names somebody by a phone number or an IP address. 
 desk-may-be-lost = After a system failure, such records may have been lost in { $places }. An account that seems to have none may have had some, and a phone number may have passed to another account. The answer to the authority says so.
 
 # The banner that says that a search found no subject, which is followed by a command.
-desk-nobody-found = The search has found nobody. This command writes the letter to the authority, and names any records that could not be searched:
+desk-nobody-found = The search has found nobody. This command writes the letter to the authority, and names any records that could not be searched. Replace ORDER with the file of the order:
 
 # The label of the choice among several people who used the same number or address. The hint names
 # that number or address.

@@ -12,6 +12,7 @@ scope-same-targets = Nos autres réponses à cette injonction peuvent porter sur
 scope-no-inference = Ce refus n'indique ni si nous détenons des données sur l'un d'entre eux, ni où.
 scope-reply-concerns-following-identifiers = Cette réponse concerne les identifiants suivants de votre injonction :
 scope-covers-only-records-keep = Elle ne porte que sur les données que nous conservons dans le ressort suivant :
+scope-only-named-port = Lorsque votre injonction indique un port source, le résultat vaut pour ce port, et d'autres personnes peuvent avoir utilisé l'adresse.
 scope-phone = numéros de téléphone
 scope-ip = adresses IP
 scope-period-checked = Nous avons examiné la période de { $from } à { $to } exclu ({ $kinds }).

@@ -134,10 +134,7 @@ pub(super) async fn again_after_a_wrong_denial(cluster: &Running) -> anyhow::Res
         (&advised.replace("--order ORDER", ""), true),
     ] {
         let said = String::from_utf8(case.output(INTAKE, line).await?.stderr)?;
-        ensure!(
-            said.contains("speaks of the whole order") == is_warned,
-            "{said}"
-        );
+        ensure!(said.contains("only the order shows") == is_warned, "{said}");
     }
 
     let recall = format!("request recall {wrong} --reason 'a wrong time'");

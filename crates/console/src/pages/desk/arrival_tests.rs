@@ -388,7 +388,7 @@ async fn a_preservation_with_an_account_is_not_denied_after_an_empty_search() {
         let fields = [("aim", "preserve"), ("scope.subjects", subjects)];
         type_in(&world, &order, &fields, &mila).await;
 
-        let nobody = super::tests::found(&[]);
+        let nobody = super::tests::search_result(&[]);
         let (_, page) = dropped(&world, &[nobody.as_bytes(), SCAN], &mila).await;
         let result = crate::words::desk::people_found(Language::English, "+33612345678", "DE", 0);
         assert_says(&page, &[&result]);

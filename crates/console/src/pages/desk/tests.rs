@@ -207,7 +207,7 @@ async fn an_approved_search_says_what_comes_next() {
 
 /// Builds a search result file for one phone number. Each entry of `people` is a digit for the
 /// pseudonym and the time since when that person had the number.
-pub(super) fn found(people: &[(&str, &str)]) -> String {
+pub(super) fn search_result(people: &[(&str, &str)]) -> String {
     let person = |(digit, since): &(&str, &str)| {
         json!({
             "subject": digit.repeat(32), "records": 1, "first": since, "last": since, "proofs": [],
@@ -232,7 +232,12 @@ async fn an_orders_accounts_are_entered_although_its_search_found_nobody() {
     let (account, number) = ("account-4711", "+33612345678");
     let order = signed(&ORDER.replace(account, &format!(r#"{number}", "{account}"#)));
 
-    let (path, page) = dropped(&world, &[found(&[]).as_bytes(), order.as_bytes()], &mila).await;
+    let (path, page) = dropped(
+        &world,
+        &[search_result(&[]).as_bytes(), order.as_bytes()],
+        &mila,
+    )
+    .await;
     let button = format!("{}</button>", Language::English.of(desk::ENTER));
     let result = desk::people_found(Language::English, number, "DE", 0);
     assert_says(&page, &[&button, &result]);
@@ -272,7 +277,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
         ("2", "2026-11-20T18:30:00Z"),
         ("3", "2026-11-21T08:00:00Z"),
     ];
-    let files = [found(&people), order.clone()];
+    let files = [search_result(&people), order.clone()];
     let (path, page) = dropped(&world, &files.each_ref().map(String::as_bytes), &mila).await;
 
     let [first, second, third] = ["1", "2", "3"].map(|digit| digit.repeat(32));
@@ -316,18 +321,23 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     assert_eq!((entered.people, entered.found.len()), (vec![second], 1));
     assert!(entered.enter.search.is_none() && entered.enter.attachments.is_empty());
 
-    let (_, page) = dropped(&world, &[found(&[]).as_bytes(), order.as_bytes()], &mila).await;
+    let (_, page) = dropped(
+        &world,
+        &[search_result(&[]).as_bytes(), order.as_bytes()],
+        &mila,
+    )
+    .await;
     assert_says(
         &page,
         &[
             Language::English.of(desk::NOBODY_FOUND),
-            "letter 04040404 --jurisdiction DE --code data_not_held",
+            "letter 04040404 --order ORDER --jurisdiction DE --code data_not_held",
         ],
     );
     assert!(!page.text.contains(&button), "{}", page.text);
 
     let alone = world
-        .drop("/orders", &[found(&people).as_bytes()], &mila)
+        .drop("/orders", &[search_result(&people).as_bytes()], &mila)
         .await;
     assert_eq!(alone.status, 422);
     assert_says(&alone, &["drop the order with it"]);
