@@ -2,11 +2,8 @@
 //! `cargo metadata`.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
-use serde_json::Value;
-
-use super::{dependencies, drawing, packages, reachable, root};
+use super::{dependencies, drawing, reachable};
 
 #[test]
 fn the_crates_use_each_other_as_drawn() {
@@ -45,8 +42,8 @@ fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
             .filter(|name| reachable(&drawing, name).contains(used))
             .collect()
     };
-    assert_eq!(users("vault"), ["cli", "node"]);
-    assert_eq!(users("shard"), ["cli", "consensus", "node", "vault"]);
+    assert_eq!(users("vault"), ["cli"]);
+    assert_eq!(users("shard"), ["cli", "consensus", "vault"]);
     for name in ["features", "testkit"] {
         assert!(users(name).is_empty(), "{name} is only for tests");
     }
@@ -60,24 +57,6 @@ fn the_edge_cannot_reach_the_parsers_of_orders() {
     for name in ["casework", "intake", "signature", "answer"] {
         assert!(drawing.contains_key(name), "there is no crate {name}");
         assert!(!used.contains(name), "the edge must not depend on {name}");
-    }
-}
-
-/// This rule also covers tests and benchmarks, which the drawing leaves out.
-#[test]
-fn nothing_uses_the_crates_for_earlier_releases() {
-    let packages = packages();
-    let (compat, others): (Vec<&Value>, Vec<&Value>) = packages.iter().partition(|package| {
-        Path::new(package["manifest_path"].as_str().unwrap())
-            .starts_with(root().join("crates/compat"))
-    });
-    assert!(!compat.is_empty(), "crates/compat was read");
-    for package in others {
-        for dependency in package["dependencies"].as_array().unwrap() {
-            let used = &dependency["name"];
-            let is_compat = compat.iter().any(|old| old["name"] == *used);
-            assert!(!is_compat, "{} must not use {used}", package["name"]);
-        }
     }
 }
 

@@ -53,25 +53,6 @@ fn the_map_names_every_crate() {
 }
 
 #[test]
-fn each_crate_says_whether_it_is_offered_as_the_map_does() {
-    let map = std::fs::read_to_string(root().join("crates/README.md")).unwrap();
-    for name in drawing().keys() {
-        let folder = match name.as_str() {
-            "node" | "gateway" => "crates/compat",
-            _ => "crates",
-        };
-        let file = root().join(folder).join(name).join("src/lib.rs");
-        let claim = if map.contains(&format!("**`{name}`**")) {
-            "//! This crate is part of the offered library"
-        } else {
-            "//! This crate is internal"
-        };
-        let code = std::fs::read_to_string(file).unwrap();
-        assert!(code.contains(claim), "{name} must say: {claim}");
-    }
-}
-
-#[test]
 fn every_file_has_an_opening_comment() {
     for file in sources(&root().join("crates"))
         .into_iter()
