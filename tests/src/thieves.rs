@@ -12,7 +12,6 @@ use std::sync::Arc;
 use anyhow::{Context, ensure};
 use bailiwick_casework::disclose::opened::disclosed;
 use bailiwick_devcluster::layout::{EDGE, name};
-use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::certificate::{
     KeyCertificate, MemberSignature, TrustRoster, TrustedCommittee, TrustedMember, TrustedReviewer,
@@ -23,6 +22,7 @@ use bailiwick_envelope::release::{PartialBody, PartialPlace, RecordValues};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_keyholder::wrapping::{KeyFolder, MasterSource, Wrapping};
+use bailiwick_release_checks::{JurisdictionTrust, TrustFile};
 use bailiwick_shard::query;
 use bailiwick_storage::{Disk, OsDisk, RecordStore, RecordStoreOptions, StoreView};
 use bailiwick_threshold::{

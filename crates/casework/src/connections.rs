@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use bailiwick_intake::{Identifier, Mail};
+use bailiwick_order_files::{Identifier, Mail};
 use bailiwick_policy::IntakeFindings;
 use bailiwick_policy::connection::Connection;
 use bailiwick_policy::order::OrderScope;
@@ -61,7 +61,7 @@ pub(crate) fn address_span(scope: &OrderScope) -> (Minute, Minute) {
 fn stated_in(file: &[u8]) -> Vec<Connection> {
     let read = |file: &[u8]| {
         let mut stated = Vec::new();
-        for part in bailiwick_intake::read(file)
+        for part in bailiwick_order_files::read(file)
             .iter()
             .flat_map(|received| &received.parts)
         {

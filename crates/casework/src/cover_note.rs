@@ -28,7 +28,7 @@ use bailiwick_envelope::order::{COVER_NOTE_FILE, OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{Canonical, HashTag, HpkeTag, hash};
-use bailiwick_intake::Mail;
+use bailiwick_order_files::Mail;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::failure::OrFail;
@@ -463,7 +463,7 @@ impl CoverNote {
             self.certificates
                 .get_or_insert_default()
                 .push(file.to_vec());
-        } else if let Ok(received) = bailiwick_intake::read(file) {
+        } else if let Ok(received) = bailiwick_order_files::read(file) {
             let said = OrderSaid::from_received(&received);
             self.authority = self.authority.take().or(said.authority);
             self.address = self.address.take().or(said.address);

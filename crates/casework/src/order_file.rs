@@ -5,7 +5,7 @@ use std::path::Path;
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile};
 use bailiwick_envelope::{Canonical, sha256};
-use bailiwick_intake::ReadError;
+use bailiwick_order_files::ReadError;
 use bailiwick_policy::{Order, OrderRefusal};
 use bailiwick_types::Digest;
 
@@ -85,7 +85,7 @@ pub fn order_failure(file: &Path, refusal: &OrderRefusal) -> Failure {
 /// refuse the order in it.
 fn other_format(file: &Path) -> Option<Failure> {
     let name = file.display();
-    let failure = match bailiwick_intake::read(&std::fs::read(file).ok()?) {
+    let failure = match bailiwick_order_files::read(&std::fs::read(file).ok()?) {
         Err(ReadError::Own) => return None,
         Ok(_) => Failure::refused(
             format!("cannot use {name} as it is"),

@@ -12,9 +12,9 @@ mod successions;
 
 use std::time::Duration;
 
-use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::roster::Departure;
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_release_checks::TrustFile;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Name, Role, Timestamp};
 use rand::SeedableRng;

@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use bailiwick_disclosure::LogFollower;
 use bailiwick_keyholder::read_followed;
 use bailiwick_keyholder::wrapping::KeystoreError;
+use bailiwick_release_checks::LogFollower;
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Jurisdiction;
 use bailiwick_vault::backup::checkpoint::CheckpointsError;

@@ -20,11 +20,11 @@ use bailiwick_client::mirror::LogFolder;
 use bailiwick_client::{Cluster, TrustFile};
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_daemon::terminal::note;
-use bailiwick_disclosure::accounting;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::SecondLook;
+use bailiwick_release_checks::accounting;
 use bailiwick_report::verify::Files;
 use bailiwick_report::{
     Cell, Checked, DisplayRule, Openings, OpeningsError, Tables, check, check_all_disclosures,

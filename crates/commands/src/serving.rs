@@ -9,7 +9,7 @@ use clap::Args;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
 
-pub use bailiwick_approver::program::check_exit;
+pub use bailiwick_review_routes::program::check_exit;
 
 /// Options of a service.
 #[derive(Clone, Debug, Args)]

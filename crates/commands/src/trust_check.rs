@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use bailiwick_daemon::failure::Failure;
-use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::{TrustRoster, TrustedMember};
 use bailiwick_envelope::departed_members::{
     FormerMember, members_without_reviewers, unknown_members,
 };
 use bailiwick_envelope::passkey::is_for_development;
+use bailiwick_release_checks::{JurisdictionTrust, TrustFile};
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Name, Role};
 

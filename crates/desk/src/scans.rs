@@ -231,8 +231,9 @@ mod tests {
 
     #[test]
     fn only_a_registered_seal_on_the_unchanged_file_counts() {
-        let seal = include_bytes!("../../disclosure/src/tests/case/seals/seal.der");
-        let certificate = include_bytes!("../../disclosure/src/tests/case/seals/certificate.der");
+        let seal = include_bytes!("../../release-checks/src/tests/case/seals/seal.der");
+        let certificate =
+            include_bytes!("../../release-checks/src/tests/case/seals/certificate.der");
         let registered = bailiwick_envelope::sha256(certificate);
         for (form, listed, expected) in [
             ("account-1, please", registered, true),

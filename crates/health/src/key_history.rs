@@ -1,9 +1,9 @@
 //! Compares a jurisdiction's key certificates with the people in office, by the approvers' own rule
 //! for who may decide on older records.
 
-use bailiwick_disclosure::checks::{LaterReviewers, approvers_in_office};
 use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
 use bailiwick_envelope::roster::{ROSTER_DELAY, Roster};
+use bailiwick_release_checks::checks::{LaterReviewers, approvers_in_office};
 use bailiwick_types::{Role, Timestamp};
 
 use crate::staffing::{Reviewers, Staffing};

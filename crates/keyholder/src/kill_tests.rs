@@ -15,10 +15,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bailiwick_daemon::files;
-use bailiwick_disclosure::{DraftKeys, LogFollower};
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::schedule::DAY;
+use bailiwick_release_checks::{DraftKeys, LogFollower};
 use bailiwick_threshold::HoldKey;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Digest, HoldId, KeyId, Role, SessionId, ShardId, Slot, Timestamp};

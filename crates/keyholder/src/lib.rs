@@ -55,11 +55,11 @@ use bailiwick_daemon::register_file;
 use bailiwick_daemon::trust_in_use::read_policy;
 use bailiwick_daemon::trust_source::TrustSource;
 use bailiwick_daemon::{disk_space, files, process, reporting, revocations, service, watcher};
-use bailiwick_disclosure::{
-    JurisdictionTrust, LogFollower, MemberKeys, PolicyCopies, Seat, TrustFile,
-};
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_policy::Register;
+use bailiwick_release_checks::{
+    JurisdictionTrust, LogFollower, MemberKeys, PolicyCopies, Seat, TrustFile,
+};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, SelectionId};

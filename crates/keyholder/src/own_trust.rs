@@ -9,8 +9,8 @@ use anyhow::Context;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::trust_in_use::keep_policies;
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_disclosure::TrustFile;
 use bailiwick_envelope::departed_members::{members_without_reviewers, unknown_members};
+use bailiwick_release_checks::TrustFile;
 use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 
 use super::keys::keystore::Keystore;

@@ -12,7 +12,7 @@ use anyhow::Context;
 use bailiwick_calls::Cluster;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::trust_source::Version;
-use bailiwick_disclosure::TrustFile;
+use bailiwick_release_checks::TrustFile;
 use bailiwick_types::Jurisdiction;
 use tokio::runtime::Handle;
 use tokio::task::{JoinSet, spawn_blocking};

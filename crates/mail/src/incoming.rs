@@ -11,7 +11,7 @@ use bailiwick_casework::mail::service::{Incoming, thread_id, words};
 use bailiwick_casework::mail::{is_address, with_attachments};
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::Mail;
+use bailiwick_order_files::Mail;
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use bailiwick_casework::mail::parcel::receipts_in;
 use bailiwick_casework::mail::service::{Incoming, Outgoing, thread_id};
 use bailiwick_envelope::order::ORIGINALS_BYTES;
-use bailiwick_intake::Mail;
+use bailiwick_order_files::Mail;
 use bailiwick_types::Timestamp;
 use base64::prelude::{BASE64_STANDARD, Engine};
 

@@ -18,7 +18,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_intake::{Attachment, Fax, Mail};
+use bailiwick_order_files::{Attachment, Fax, Mail};
 use bailiwick_sandbox_client::{ARGUMENT, FIND_SEAL, Reader, SealAnswer, SealQuestion, set_reader};
 use bailiwick_signature::{TrustedCertificates, find_signed};
 use bailiwick_types::seal::{Revocation, VerifiedSignature};
@@ -103,7 +103,7 @@ fn parse_message(file: &[u8]) -> MessageAnswer {
             .drain(..)
             .map(|attachment| (attachment.name, attachment.contents.into()))
             .collect(),
-        None => bailiwick_intake::read(file)
+        None => bailiwick_order_files::read(file)
             .into_iter()
             .flat_map(|message| message.documents)
             .map(|document| (document.name.unwrap_or_default(), document.contents.into()))

@@ -10,8 +10,9 @@ use bailiwick_sandbox_client::{DEADLINE, SEAL_ANSWER_BYTES};
 use super::*;
 
 const FORM: &[u8] = b"account-1, please";
-const SEAL: &[u8] = include_bytes!("../../disclosure/src/tests/case/seals/seal.der");
-const CERTIFICATE: &[u8] = include_bytes!("../../disclosure/src/tests/case/seals/certificate.der");
+const SEAL: &[u8] = include_bytes!("../../release-checks/src/tests/case/seals/seal.der");
+const CERTIFICATE: &[u8] =
+    include_bytes!("../../release-checks/src/tests/case/seals/certificate.der");
 
 /// Has a child with one second of processor time answer `question` with `work`.
 fn in_child(

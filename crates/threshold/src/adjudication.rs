@@ -3,7 +3,7 @@
 //!
 //! An approver reveals one session key to an auditor. The auditor checks it against the commitment
 //! in the session header, and recomputes the disputed share. This module has both steps. It does
-//! not check that a logged request authorises revealing the key, which `bailiwick-disclosure` does.
+//! not check that a logged request authorises revealing the key, which `bailiwick-release-checks` does.
 
 use bailiwick_envelope::MacTag;
 use bailiwick_envelope::certificate::VerifiedCertificate;

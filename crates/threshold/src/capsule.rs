@@ -8,7 +8,7 @@
 //! ```
 //! The zero nonce is safe because each derived key encrypts only one message, which is determined
 //! by the key's context. This module does not check whether the approver is authorised. Only
-//! `bailiwick-disclosure` calls it, and shares never leave this crate while capsules are made.
+//! `bailiwick-release-checks` calls it, and shares never leave this crate while capsules are made.
 
 use std::fmt;
 
@@ -102,7 +102,7 @@ pub enum CapsuleError {
 }
 
 /// Makes a capsule for each held record of one session. `records` has each record's label and the
-/// commitment to its plaintext (alpha), sorted by block. `bailiwick-disclosure` must have verified
+/// commitment to its plaintext (alpha), sorted by block. `bailiwick-release-checks` must have verified
 /// them against the edge's manifests.
 ///
 /// # Errors
@@ -169,7 +169,7 @@ fn seal(key: &HoldKey, place: CapsulePlace, values: &RecordValues) -> Capsule {
 /// this hold, period, slot and `x`.
 ///
 /// # Security
-/// Only the release procedure in `bailiwick-disclosure` may call this, after all checks of
+/// Only the release procedure in `bailiwick-release-checks` may call this, after all checks of
 /// docs/explanation/cryptography.md section 8 have passed for a request with its own quorum
 /// certificate.
 pub fn open_capsule(

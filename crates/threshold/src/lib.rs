@@ -5,7 +5,7 @@
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! This crate is pure. It uses no clock, socket or source of randomness, and takes `now` and `rng`
-//! as arguments. The signed objects are in `bailiwick-envelope`, and `bailiwick-disclosure` decides
+//! as arguments. The signed objects are in `bailiwick-envelope`, and `bailiwick-release-checks` decides
 //! whether a member may release anything.
 
 #[cfg(feature = "full")]

@@ -2,7 +2,7 @@
 //! opening and checking its part of a session, acknowledging the session, and computing its values
 //! for individual records.
 //!
-//! This module does not check whether the member is authorised. Only `bailiwick-disclosure` calls
+//! This module does not check whether the member is authorised. Only `bailiwick-release-checks` calls
 //! [`MemberPart::values`].
 
 use std::fmt;
@@ -78,7 +78,7 @@ impl MemberPart {
     /// through the session only once. A lower block restarts from the root.
     ///
     /// # Security
-    /// Only the release procedure in `bailiwick-disclosure` may call this. A test that scans the
+    /// Only the release procedure in `bailiwick-release-checks` may call this. A test that scans the
     /// sources enforces that.
     pub fn values(&mut self, block: u16, inputs: &[(u32, Digest)]) -> Vec<RecordValues> {
         let of_block = match block {

@@ -2,7 +2,7 @@
 //! with each record. The recipient of a search recomputes the same tokens from the committees'
 //! values, to find the subjects who used a phone number or an IP address.
 //!
-//! Vaults look up records by token. `bailiwick-disclosure` decides whether a member may release
+//! Vaults look up records by token. `bailiwick-release-checks` decides whether a member may release
 //! values for a search, as it does for records.
 
 use std::collections::BTreeMap;

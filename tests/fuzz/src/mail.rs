@@ -1,7 +1,7 @@
 //! Reads an input as a file that an authority has sent: an e-mail, a TIFF fax, or an order in XML,
 //! in JSON or in a form.
 
-use bailiwick_intake::{Fax, Mail, read};
+use bailiwick_order_files::{Fax, Mail, read};
 
 /// Returns whether the input is an e-mail, a fax with a readable page, or an order.
 pub fn accepts(input: &[u8]) -> bool {

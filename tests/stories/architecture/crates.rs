@@ -54,7 +54,7 @@ fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
 fn the_edge_cannot_reach_the_parsers_of_orders() {
     let drawing = drawing();
     let used = reachable(&drawing, "edge");
-    for name in ["casework", "intake", "signature", "answer"] {
+    for name in ["casework", "order-files", "signature", "answer"] {
         assert!(drawing.contains_key(name), "there is no crate {name}");
         assert!(!used.contains(name), "the edge must not depend on {name}");
     }

@@ -12,14 +12,14 @@ const PURE: &[&str] = &[
     "hashing",
     "threshold",
     "policy",
-    "intake",
+    "order-files",
     "report",
     "answer",
     "signature",
     "topology",
     "health",
     "shard",
-    "disclosure",
+    "release-checks",
     "case",
 ];
 

@@ -15,7 +15,7 @@ use bailiwick_commands::output::{Output, OutputForm};
 use bailiwick_commands::report::{VerifyOptions, read_openings, verify};
 use bailiwick_devcluster::layout::AUDITOR;
 use bailiwick_devcluster::stage::home;
-use bailiwick_disclosure::TrustFile;
+use bailiwick_release_checks::TrustFile;
 use bailiwick_tests::http::get;
 use bailiwick_tests::reporting::report;
 use bailiwick_tests::scrape::promised;

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 use bailiwick_commands::log::mirror::policy_of;
-use bailiwick_disclosure::TrustFile;
+use bailiwick_release_checks::TrustFile;
 use bailiwick_tests::failed;
 use bailiwick_tests::scripts::second_opinion;
 

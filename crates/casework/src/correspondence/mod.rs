@@ -14,7 +14,7 @@ use bailiwick_answer::order_date::OrderDate;
 use bailiwick_answer::{Heading, Language};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_intake::{Authority, Identifier, Mail, ReadError, Received};
+use bailiwick_order_files::{Authority, Identifier, Mail, ReadError, Received};
 use bailiwick_policy::order::OrderScope;
 use bailiwick_policy::{Order, UtcOffset, is_same_reference};
 use bailiwick_types::account::{escaped, named};
@@ -100,7 +100,7 @@ impl OrderSaid {
     /// Returns [`Failure`] if the file cannot be read or is not an order.
     pub fn read(file: &Path) -> Result<Self, Failure> {
         let bytes = std::fs::read(file).for_file(file)?;
-        match bailiwick_intake::read(&bytes) {
+        match bailiwick_order_files::read(&bytes) {
             Ok(received) => Ok(Self::from_received(&received)),
             Err(ReadError::Own) => {
                 let text = load(file)?.order;
@@ -128,7 +128,7 @@ impl OrderSaid {
                     .collect(),
                 None => vec![file],
             })
-            .find_map(|file| bailiwick_intake::read(&file).ok());
+            .find_map(|file| bailiwick_order_files::read(&file).ok());
 
         let Some(said) = received.as_ref().map(Self::from_received) else {
             return entered;

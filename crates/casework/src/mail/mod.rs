@@ -16,13 +16,13 @@ pub mod service;
 
 use bailiwick_api::schema::{Described, Object, Schemas};
 use bailiwick_envelope::order::{ATTACHMENTS, FILES_BYTES, ORIGINALS_BYTES};
-use bailiwick_intake::{Attachment, Mail, ReadError};
+use bailiwick_order_files::{Attachment, Mail, ReadError};
 use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub use bailiwick_intake::superseded;
+pub use bailiwick_order_files::superseded;
 use changes::ChangeStatement;
 use messages::{Conversation, Filing, FilingResult, NewComment};
 use note::MailNote;
@@ -242,7 +242,7 @@ pub fn addresses(contact: &str) -> impl Iterator<Item = &str> {
 
 /// Returns whether a file begins with an e-mail's headers. It does not parse the e-mail.
 pub fn is_mail(file: &[u8]) -> bool {
-    matches!(bailiwick_intake::read(file), Err(ReadError::Mail))
+    matches!(bailiwick_order_files::read(file), Err(ReadError::Mail))
 }
 
 /// Returns the small attachments of any e-mails among `received`, followed by all those files.

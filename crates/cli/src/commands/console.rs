@@ -3,13 +3,13 @@
 
 use std::path::PathBuf;
 
-use bailiwick_approver::console::{KeyHolder, router};
 use bailiwick_commands::options::GlobalOptions;
 use bailiwick_commands::output::{Output, secure_printed};
 use bailiwick_commands::serving::{self, ServiceOptions};
 use bailiwick_console::ConsoleConfig;
 use bailiwick_daemon::data_folder::keeping_owner;
 use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_review_routes::console::{KeyHolder, router};
 use bailiwick_types::Name;
 use clap::{Args, Subcommand};
 

@@ -40,7 +40,7 @@ pub fn vault_with(options: &ServiceOptions, build: VaultOptions) -> Result<(), F
 /// [`Failure`] when its configuration or the approver itself fails, or `--role` contradicts it.
 pub fn approver(options: &ServiceOptions, role: Option<Role>) -> Result<(), Failure> {
     let stop = options.exit_with_parent;
-    bailiwick_keyholder::program::serve(&options.config, role, stop, bailiwick_approver::run)
+    bailiwick_keyholder::program::serve(&options.config, role, stop, bailiwick_review_routes::run)
 }
 
 /// Runs an edge.

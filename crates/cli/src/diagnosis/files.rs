@@ -9,8 +9,8 @@ use bailiwick_commands::trust_check::sealing_obstacles;
 use bailiwick_daemon::failure::chain;
 use bailiwick_daemon::files::read_secret;
 use bailiwick_daemon::trust_source::TrustSource;
-use bailiwick_disclosure::TrustFile;
 use bailiwick_keyholder::trust_obstacles;
+use bailiwick_release_checks::TrustFile;
 
 use super::Finding;
 use super::service::ServiceFile;

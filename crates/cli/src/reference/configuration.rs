@@ -33,7 +33,7 @@ all required keys. A key that you add to such a file replaces the generated valu
 
 /// The crates that declare configuration structs.
 const CRATES: [&str; 10] = [
-    "approver",
+    "review-routes",
     "casework",
     "console",
     "daemon",

@@ -8,9 +8,11 @@ use bailiwick_casework::profile::missing;
 use bailiwick_client::certificates::{needed, read_certificates};
 use bailiwick_client::now;
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, chain};
-use bailiwick_disclosure::accounting::{Accounts, HandedLedger, Ledger, MemberAccount, reconcile};
-use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
 use bailiwick_keyholder::parse_ledger;
+use bailiwick_release_checks::accounting::{
+    Accounts, HandedLedger, Ledger, MemberAccount, reconcile,
+};
+use bailiwick_release_checks::{JurisdictionTrust, TrustFile};
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{CertificateId, Jurisdiction, Role};
 use clap::Args;

@@ -11,7 +11,7 @@ use bailiwick_client::mirror::{
 };
 use bailiwick_client::now;
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, WithRemedy, chain};
-use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
+use bailiwick_release_checks::{JurisdictionTrust, TrustFile};
 use bailiwick_tlog::{LogPolicy, NotTrusted, NoteSignature, NoteVerifier, SignedCheckpoint};
 use bailiwick_types::{Digest, Jurisdiction, Role, Timestamp};
 use clap::Args;

@@ -412,7 +412,7 @@ fn a_stolen_edge_with_a_time_keeps_its_records() {
     for (side, line) in [("p", replace("stolen", 2020).as_str()), ("c", accept)] {
         needs_acceptance(root, line, "orders-wait");
         let file =
-            bailiwick_disclosure::TrustFile::parse(&signed_bundle(root, side).trust).unwrap();
+            bailiwick_release_checks::TrustFile::parse(&signed_bundle(root, side).trust).unwrap();
         let trust = file.jurisdiction("FR".parse().unwrap()).unwrap();
         let theft = trust.undeclared_theft(&[]).unwrap();
         assert_eq!(theft.to_string(), "edge e1 since 2020-01-01T00:00:00Z");

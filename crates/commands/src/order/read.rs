@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use bailiwick_approver::{find_order, read_order_with_request};
 use bailiwick_casework::custody::list;
 use bailiwick_casework::files::write_new;
 use bailiwick_client::named::RequestName;
@@ -17,6 +16,7 @@ use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_keyholder::{CheckedOrder, PolicyResult};
 use bailiwick_policy::vocabulary::Extent;
 use bailiwick_policy::{Order, WrittenOffsets};
+use bailiwick_review_routes::{find_order, read_order_with_request};
 use bailiwick_types::Jurisdiction;
 use clap::Args;
 

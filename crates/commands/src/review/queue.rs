@@ -11,9 +11,9 @@ use bailiwick_casework::review::queue::{
 };
 use bailiwick_client::queue::{Queue, QueueAsk, review_queue};
 use bailiwick_daemon::failure::Failure;
-use bailiwick_disclosure::trust::TrustFile;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
+use bailiwick_release_checks::trust::TrustFile;
 use bailiwick_service::failure::{OrFail, ToFailure};
 use bailiwick_types::{Jurisdiction, Role, Timestamp};
 use clap::Args;

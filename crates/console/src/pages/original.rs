@@ -21,7 +21,7 @@ use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{Attachment, Fax, Mail, UnreadFormat, superseded};
+use bailiwick_order_files::{Attachment, Fax, Mail, UnreadFormat, superseded};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use encoding_rs::WINDOWS_1252;

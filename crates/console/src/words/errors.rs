@@ -4,7 +4,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::edge::FieldError;
 use bailiwick_envelope::approval::RefusalCode;
-use bailiwick_intake::{Input, ReadError, input};
+use bailiwick_order_files::{Input, ReadError, input};
 use bailiwick_policy::OrderRefusal;
 use bailiwick_service::http::ApiError;
 

@@ -2,7 +2,7 @@
 //! identifiers and kinds of data.
 
 use bailiwick_answer::Language;
-use bailiwick_intake::{Data, Doubt, Identifier, Remark, Said};
+use bailiwick_order_files::{Data, Doubt, Identifier, Remark, Said};
 
 use super::reasons::LocalisedReason;
 use super::{Text, capitalised};
@@ -119,7 +119,7 @@ data = { traffic = true, content = true }
 deadline = { produce = "after-notification" }
 issuing = { kind = "prosecutor", date = 2026-12-21, before_validation = true }
 "#;
-        let received = bailiwick_intake::read(form.as_bytes()).expect("a form");
+        let received = bailiwick_order_files::read(form.as_bytes()).expect("a form");
         assert!(received.doubts.len() >= 4, "{:?}", received.doubts);
 
         for warning in &received.doubts {

@@ -15,7 +15,7 @@ use tracing_subscriber::fmt::MakeWriter;
 const TARGETS: [(&str, &str); 13] = [
     ("bailiwick_keyholder::wrapping", "bailiwick_node::wrapping"),
     ("bailiwick_keyholder", "bailiwick_node::approver"),
-    ("bailiwick_approver", "bailiwick_node::approver"),
+    ("bailiwick_review_routes", "bailiwick_node::approver"),
     ("bailiwick_vault", "bailiwick_node::vault"),
     ("bailiwick_edge", "bailiwick_node::edge"),
     ("bailiwick_desk", "bailiwick_node::desk"),

@@ -170,7 +170,7 @@ mod tests {
             ("info", &[][..]),
             ("debug", &[vault, pin, desk, status]),
             ("bailiwick_node=debug,info", &[vault, pin, desk]),
-            ("bailiwick_approver::wrapping=debug,info", &[pin]),
+            ("bailiwick_review_routes::wrapping=debug,info", &[pin]),
             ("bailiwick_cli", &[status]),
             ("bailiwick_node::vault::cosigning=debug,info", &[vault]),
             (

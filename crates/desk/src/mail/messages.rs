@@ -12,8 +12,8 @@ use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::superseded;
 use bailiwick_locks::lock;
+use bailiwick_order_files::superseded;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 

@@ -24,13 +24,13 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use axum::Router;
-use bailiwick_approver::console::KeyHolder;
 use bailiwick_casework::profile::read_trust;
 use bailiwick_client::TrustFile;
 use bailiwick_console::{Console, ConsoleConfig, EnrolledPerson, Serves, write_people};
 use bailiwick_daemon::config::LogSection;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::files;
+use bailiwick_review_routes::console::KeyHolder;
 use futures::future::LocalBoxFuture;
 use tokio::net::TcpListener;
 
@@ -166,7 +166,7 @@ fn console(
 
     let key_holder = KeyHolder::Socket(config.socket.clone());
     let console = Console::open(config, Some(Arc::new(passkey)))?;
-    console.set_own_routes(bailiwick_approver::console::router(key_holder));
+    console.set_own_routes(bailiwick_review_routes::console::router(key_holder));
     Ok(console.router())
 }
 

@@ -50,7 +50,7 @@ pub fn run(options: &LiarOptions) -> Result<(), Failure> {
         tamper: Some(Arc::new(lie)),
     };
     serving::run("approver", &options.service, |stop| {
-        bailiwick_approver::run(config, lies, stop)
+        bailiwick_review_routes::run(config, lies, stop)
     })
 }
 

@@ -6,7 +6,7 @@
 //! found = E([text of the order, [found record]] ..)
 //! ```
 //! Each record is its own proof, so the order's document has no digest of this file. Each approver
-//! verifies the records with its own keys, in `bailiwick-disclosure`.
+//! verifies the records with its own keys, in `bailiwick-release-checks`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -10,7 +10,7 @@
 //! file     = HPKE(key of the seed H("files", salt); info = E("documents", "file", digest, number); file)
 //! ```
 //! A request has only the document's digest and the subjects' pseudonyms. Each approver checks that
-//! they belong together, in `bailiwick-disclosure`.
+//! they belong together, in `bailiwick-release-checks`.
 
 use bailiwick_types::limits::{ACCOUNT_BYTES, ORDER_BYTES, SCOPE_LINES};
 use bailiwick_types::{CertificateId, Digest, Role, Slot};

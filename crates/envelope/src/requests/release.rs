@@ -8,7 +8,7 @@
 //! message = HPKE(recipient; info = E("rel", rd, leaf index, kid, R, m, chunk);
 //!                plaintext = E(body, Sig(m, "rel", "partial", body)))
 //! ```
-//! This module computes no values. Only `bailiwick-disclosure` can have them computed.
+//! This module computes no values. Only `bailiwick-release-checks` can have them computed.
 
 use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
 use bailiwick_types::{Digest, KeyId, RequestId, Role, SelectionId, Slot, SlotMask};

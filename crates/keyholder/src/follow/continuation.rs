@@ -6,8 +6,8 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::log::SignContinuation;
 use bailiwick_calls::calls;
-use bailiwick_disclosure::{AcceptedContinuation, JurisdictionTrust, PersistedFollower};
 use bailiwick_envelope::IdentityKey;
+use bailiwick_release_checks::{AcceptedContinuation, JurisdictionTrust, PersistedFollower};
 use bailiwick_types::RejectionCode;
 
 use super::connections::LinkError;

@@ -10,8 +10,8 @@ use std::time::Duration;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::{Event, unreadable_leaf};
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::release_state::SEND_AGAIN;
-use bailiwick_disclosure::{DestroyedSecret, LogFollower, SeenUpdates, UnverifiedKeys};
+use bailiwick_release_checks::release_state::SEND_AGAIN;
+use bailiwick_release_checks::{DestroyedSecret, LogFollower, SeenUpdates, UnverifiedKeys};
 use bailiwick_transport::{StreamError, StreamReceiver, StreamSender};
 use bailiwick_types::{ShardId, codec};
 

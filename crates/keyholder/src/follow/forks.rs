@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
-use bailiwick_disclosure::{ForkEvidence, LogFollower, VouchedCheckpoint};
+use bailiwick_release_checks::{ForkEvidence, LogFollower, VouchedCheckpoint};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::Name;
 use tokio_util::sync::CancellationToken;

@@ -9,7 +9,7 @@ use anyhow::Context;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::Attend;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::{
+use bailiwick_release_checks::{
     AcceptedContinuation, ErasureError, FollowError, ForkEvidence, JurisdictionTrust, LogFollower,
     PersistedFollower, PolicyCopies, Seat, UnverifiedKeys,
 };

@@ -7,16 +7,16 @@ use bailiwick_api::approver::{Answer, NameVoters};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::checks::{
-    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions,
-};
-use bailiwick_disclosure::{
-    CosignError, ForkEvidence, LogFollower, LogSizes, PersistedFollower, VouchedCheckpoint,
-};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::retraction::RetractionState;
+use bailiwick_release_checks::checks::{
+    CheckpointRefusal, CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions,
+};
+use bailiwick_release_checks::{
+    CosignError, ForkEvidence, LogFollower, LogSizes, PersistedFollower, VouchedCheckpoint,
+};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_transport::StreamSender;
 use bailiwick_types::codec;

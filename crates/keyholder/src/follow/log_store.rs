@@ -31,13 +31,13 @@ use std::path::Path;
 use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_daemon::{clock, files};
-use bailiwick_disclosure::{
-    AgreedTree, EndedRequests, KeyLifecycle, LogFollower, LoggedCapsules, LoggedIndexes,
-    OrderHistory, PartitionFacts, SecondLooks,
-};
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::sha256;
 use bailiwick_locks::lock;
+use bailiwick_release_checks::{
+    AgreedTree, EndedRequests, KeyLifecycle, LogFollower, LoggedCapsules, LoggedIndexes,
+    OrderHistory, PartitionFacts, SecondLooks,
+};
 use bailiwick_tlog::SignedCheckpoint;
 use bailiwick_types::{Digest, Jurisdiction, codec};
 

@@ -5,10 +5,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use bailiwick_disclosure::{
-    CaseHistory, ForkEvidence, KeyLifecycle, LeafPlace, LogFacts, LogFollower, LoggedCapsules,
-    OrderHistory, PartitionFacts,
-};
 use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::EraseIntent;
 use bailiwick_envelope::hold::CapsuleStatement;
@@ -17,6 +13,10 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_release_checks::{
+    CaseHistory, ForkEvidence, KeyLifecycle, LeafPlace, LogFacts, LogFollower, LoggedCapsules,
+    OrderHistory, PartitionFacts,
+};
 use bailiwick_tlog::{Checkpoint, Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_types::{
     Category, Digest, HoldId, KeyId, Minute, Name, RequestId, Role, Slot, Timestamp, codec,

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use bailiwick_disclosure::{ErasureError, JurisdictionTrust, PolicyCopies, Seat};
 use bailiwick_envelope::schedule::Retention;
+use bailiwick_release_checks::{ErasureError, JurisdictionTrust, PolicyCopies, Seat};
 use bailiwick_types::ShardId;
 
 use super::voters::Voters;

@@ -12,10 +12,12 @@ use std::time::Duration;
 use bailiwick_api::erasure::ConfirmClosing;
 use bailiwick_api::evidence::{CompareReplica, OwnReplica, ReadEvidence};
 use bailiwick_calls::calls::{self, Call};
-use bailiwick_disclosure::JurisdictionTrust;
-use bailiwick_disclosure::checks::{ClosingAnswer, ListComparison, ListedRecords, OmittedRecord};
 use bailiwick_envelope::closing::ClosedPeriod;
 use bailiwick_envelope::evidence::Evidence;
+use bailiwick_release_checks::JurisdictionTrust;
+use bailiwick_release_checks::checks::{
+    ClosingAnswer, ListComparison, ListedRecords, OmittedRecord,
+};
 use bailiwick_types::{Name, ShardId};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;

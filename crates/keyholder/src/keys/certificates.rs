@@ -13,11 +13,11 @@ use bailiwick_api::session::{CertificateDraft, OfferKeys, SignCertificate};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::failure::chain;
-use bailiwick_disclosure::{
-    DraftKeys, ErasureError, KeyLifecycle, LogFollower, OwnErasures, SeenUpdates, UnverifiedKeys,
-};
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 use bailiwick_envelope::schedule::{DAY, check_begin};
+use bailiwick_release_checks::{
+    DraftKeys, ErasureError, KeyLifecycle, LogFollower, OwnErasures, SeenUpdates, UnverifiedKeys,
+};
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, Digest, KeyId, ShardId};
 

@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
-use bailiwick_disclosure::{KeyLifecycle, LogFollower};
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::key_check::{CertificateKeys, Holding, KeyCheck};
 use bailiwick_locks::lock;
+use bailiwick_release_checks::{KeyLifecycle, LogFollower};
 use bailiwick_types::{CertificateId, Digest, Jurisdiction, KeyId, ShardId, Timestamp};
 use tokio::time::Instant;
 

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use bailiwick_daemon::files;
-use bailiwick_disclosure::KeyLifecycle;
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::key_check::Holding::{self, Held, Lost, NotReceived};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_release_checks::KeyLifecycle;
 use bailiwick_types::{Digest, HoldId, KeyId, Role, ShardId, Slot, Timestamp};
 use tempfile::TempDir;
 

@@ -13,15 +13,15 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::{ConfirmClosing, RecordErasure};
 use bailiwick_calls::calls;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
-use bailiwick_disclosure::{
-    DestroyedSecret, ErasureAction, KeyLifecycle, LogFollower, MemberKeys, OwnErasures,
-    UnverifiedKeys,
-};
 use bailiwick_envelope::certificate::{VerifiedCertificate, kid};
 use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::{EraseDecision, ErasureStep};
 use bailiwick_envelope::schedule::DAY;
+use bailiwick_release_checks::checks::{ClosingRefusal, CommitteesCheckpoint, ConfirmedClosing};
+use bailiwick_release_checks::{
+    DestroyedSecret, ErasureAction, KeyLifecycle, LogFollower, MemberKeys, OwnErasures,
+    UnverifiedKeys,
+};
 use bailiwick_types::{CertificateId, Jurisdiction, KeyId, Timestamp};
 use tokio::time::Instant;
 

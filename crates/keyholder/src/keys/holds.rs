@@ -9,19 +9,19 @@ use std::time::Duration;
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadHeld};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{
-    CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions, VerifiedLabels,
-};
-use bailiwick_disclosure::{
-    DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LogFollower,
-    LoggedHold,
-};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::hold::{CapsuleStatement, HoldQuorum};
 use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_release_checks::checks::{
+    CommitteesCheckpoint, CosignedCheckpoint, SignedRetractions, VerifiedLabels,
+};
+use bailiwick_release_checks::{
+    DestroyedSecret, EvidencePage, HeldRecords, HeldRefusal, KeptCapsules, KeysError, LogFollower,
+    LoggedHold,
+};
 use bailiwick_types::{Digest, KeyId, Timestamp};
 
 use super::erasures::Erasures;

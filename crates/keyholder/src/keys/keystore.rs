@@ -27,11 +27,11 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use bailiwick_daemon::{clock, files};
-use bailiwick_disclosure::{DraftKeys, ForkEvidence, MemberKeys, SeenUpdates};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::{KeyCertificate, kid};
 use bailiwick_envelope::header::SealedPart;
 use bailiwick_envelope::schedule::DAY;
+use bailiwick_release_checks::{DraftKeys, ForkEvidence, MemberKeys, SeenUpdates};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use bailiwick_daemon::files;
-use bailiwick_disclosure::{DraftKeys, MemberKeys, SeenUpdates};
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, Period, kid,
 };
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
+use bailiwick_release_checks::{DraftKeys, MemberKeys, SeenUpdates};
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::{
     CertificateId, Digest, HoldId, Jurisdiction, KeyId, Role, Slot, Threshold, Timestamp, codec,

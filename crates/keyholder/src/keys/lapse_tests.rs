@@ -7,12 +7,12 @@
 use std::path::Path;
 
 use bailiwick_daemon::files;
-use bailiwick_disclosure::{DraftKeys, LogFollower, MemberKeys, Seat};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::certificate::{Period, kid};
 use bailiwick_envelope::hold::{Capsule, CapsulePlace};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::schedule::DAY;
+use bailiwick_release_checks::{DraftKeys, LogFollower, MemberKeys, Seat};
 use bailiwick_types::limits::REQUEST_LIFETIME;
 use bailiwick_types::{Digest, HoldId, KeyId, RequestId, Role, Slot, Timestamp};
 use tempfile::TempDir;

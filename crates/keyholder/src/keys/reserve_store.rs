@@ -13,9 +13,9 @@
 use std::path::{Path, PathBuf};
 
 use bailiwick_daemon::files;
-use bailiwick_disclosure::DraftKeys;
 use bailiwick_envelope::certificate::{CertificateBody, Period};
 use bailiwick_envelope::{Canonical, EncapsulationKey, Encoder, sha256};
+use bailiwick_release_checks::DraftKeys;
 use bailiwick_types::{CertificateId, Jurisdiction, Timestamp};
 use zeroize::Zeroizing;
 

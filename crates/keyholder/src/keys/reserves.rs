@@ -9,10 +9,10 @@ use std::time::Duration;
 use bailiwick_api::session::SignCertificate;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::LogFollower;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::reserve::PeriodKind;
 use bailiwick_envelope::schedule::DAY;
+use bailiwick_release_checks::LogFollower;
 use bailiwick_types::{CertificateId, Timestamp};
 use tokio::time::Instant;
 

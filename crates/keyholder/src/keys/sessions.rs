@@ -4,10 +4,10 @@
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::AcknowledgeSession;
 use bailiwick_calls::calls;
-use bailiwick_disclosure::JurisdictionTrust;
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_release_checks::JurisdictionTrust;
 use bailiwick_types::ShardId;
 
 use crate::Approver;

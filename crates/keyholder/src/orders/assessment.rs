@@ -1,6 +1,6 @@
 //! Assesses the order behind each request. The approver decrypts its own copy, reads the earlier
 //! requests, and logs its findings before any reviewer decides. It repeats the checks before a
-//! release. The checks themselves are in `bailiwick-disclosure`, and this module only fetches their
+//! release. The checks themselves are in `bailiwick-release-checks`, and this module only fetches their
 //! inputs at the right time.
 
 use std::collections::BTreeSet;
@@ -12,13 +12,6 @@ use bailiwick_api::order::{Assess, ReadFiles, ReadOrder};
 use bailiwick_api::request::ReadRequest;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::case::SealFinder;
-use bailiwick_disclosure::case::panel_refusals::entered_meanwhile;
-use bailiwick_disclosure::checks::PolicyRefusal;
-use bailiwick_disclosure::{
-    CaseRefusal, CaseSources, EarlierRequests, Judgement, KnownCase, LogFollower, OpenedOrder,
-    ReleaseRefusal, SubjectRefusal, SubjectsConfirmed,
-};
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::case::{OrderForMember, RequestView};
@@ -26,6 +19,13 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::{Register, RuleId};
+use bailiwick_release_checks::case::SealFinder;
+use bailiwick_release_checks::case::panel_refusals::entered_meanwhile;
+use bailiwick_release_checks::checks::PolicyRefusal;
+use bailiwick_release_checks::{
+    CaseRefusal, CaseSources, EarlierRequests, Judgement, KnownCase, LogFollower, OpenedOrder,
+    ReleaseRefusal, SubjectRefusal, SubjectsConfirmed,
+};
 use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
 

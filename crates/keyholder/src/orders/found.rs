@@ -1,15 +1,15 @@
 //! Confirms, with this approver's own keys, which subjects used the phone numbers and IP addresses
-//! in an order. The checks are in `bailiwick-disclosure`, and this module only reads their inputs
+//! in an order. The checks are in `bailiwick-release-checks`, and this module only reads their inputs
 //! from disk.
 
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::{
-    JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SearchResultSources, SubjectRefusal,
-    SubjectsConfirmed,
-};
 use bailiwick_envelope::case::OrderForMember;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::order::SealedFile;
+use bailiwick_release_checks::{
+    JurisdictionTrust, LogFollower, OpenedOrder, PolicyCopies, SearchResultSources, SubjectRefusal,
+    SubjectsConfirmed,
+};
 use bailiwick_threshold::PseudonymKey;
 
 use crate::Approver;

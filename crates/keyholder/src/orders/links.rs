@@ -1,5 +1,5 @@
 //! Fetches what an approver needs to tell its reviewers when the records were stored that link an
-//! order's numbers and addresses to accounts. The checks are in `bailiwick-disclosure`.
+//! order's numbers and addresses to accounts. The checks are in `bailiwick-release-checks`.
 //!
 //! A vault that gives no proof, or a wrong one, can only cause a finding. So can one that hides a
 //! theft, because the approver's own copy of the log has its marker.
@@ -10,7 +10,6 @@ use anyhow::Context;
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
 use bailiwick_calls::{SendError, calls};
 use bailiwick_daemon::review::links::LinkReport;
-use bailiwick_disclosure::links::{EarlierBlocks, check_links};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
@@ -18,6 +17,7 @@ use bailiwick_envelope::order::{OrderDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_policy::{IntakeFindings, Order};
+use bailiwick_release_checks::links::{EarlierBlocks, check_links};
 use bailiwick_threshold::{Identifier, open_search_results};
 use bailiwick_types::{ShardId, Timestamp};
 use futures::future::join_all;

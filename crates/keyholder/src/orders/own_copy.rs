@@ -19,13 +19,13 @@ use bailiwick_daemon::files;
 use bailiwick_daemon::hardening::hide_memory;
 #[cfg(feature = "full")]
 use bailiwick_daemon::review::account_records::AccountRecords;
-#[cfg(feature = "full")]
-use bailiwick_disclosure::{
-    JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
-};
 use bailiwick_envelope::case::OrderForMember;
 #[cfg(feature = "full")]
 use bailiwick_envelope::request::DisclosureRequest;
+#[cfg(feature = "full")]
+use bailiwick_release_checks::{
+    JurisdictionTrust, MemberKeys, OpenedOrder, SubjectRefusal, SubjectsConfirmed, TrustFile,
+};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 #[cfg(feature = "full")]
 use futures::future::BoxFuture;

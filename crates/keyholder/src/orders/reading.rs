@@ -13,12 +13,6 @@ use bailiwick_api::order::ReadFiles;
 use bailiwick_calls::orders::{find_request, read_files, read_large_file};
 use bailiwick_calls::{CallFailure, Cluster, calls};
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::case::SealFinder;
-use bailiwick_disclosure::checks::SignedRetractions;
-use bailiwick_disclosure::{
-    CaseRefusal, CaseSources, EarlierRequests, JurisdictionTrust, KnownCase, LogFollower,
-    PolicyCopies, Seat, SubjectsConfirmed, evaluate_case,
-};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::order::{OrderDocument, SealedFile};
@@ -27,6 +21,12 @@ use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_locks::lock;
 use bailiwick_policy::Evaluation;
 use bailiwick_policy::IntakeFindings;
+use bailiwick_release_checks::case::SealFinder;
+use bailiwick_release_checks::checks::SignedRetractions;
+use bailiwick_release_checks::{
+    CaseRefusal, CaseSources, EarlierRequests, JurisdictionTrust, KnownCase, LogFollower,
+    PolicyCopies, Seat, SubjectsConfirmed, evaluate_case,
+};
 use bailiwick_threshold::open_file;
 use bailiwick_types::seal::SealFailure;
 use bailiwick_types::{Jurisdiction, RequestId, SelectionId, ShardId};

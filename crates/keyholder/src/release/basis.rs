@@ -9,11 +9,11 @@
 //!
 //! Leaves folded after the cosigned tree, such as a recall, can also forbid a release. That refusal
 //! waits until all the leaves that were folded at the time have been cosigned
-//! (`bailiwick_disclosure::release_state`).
+//! (`bailiwick_release_checks::release_state`).
 
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{CosignedCheckpoint, FoldedCheckpoint};
 use bailiwick_envelope::approval::RosterReference;
+use bailiwick_release_checks::checks::{CosignedCheckpoint, FoldedCheckpoint};
 use bailiwick_types::{RequestId, SelectionId};
 
 use super::checks::StepError;

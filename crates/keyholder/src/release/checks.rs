@@ -1,16 +1,11 @@
 //! Runs the checks that an approver makes before it logs its intent to release
 //! (docs/explanation/cryptography.md section 8, steps 1 to 8). The checks are in
-//! `bailiwick-disclosure`, and this module only fetches their inputs in the right order.
+//! `bailiwick-release-checks`, and this module only fetches their inputs in the right order.
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::ReadPart;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{
-    DoubtfulRecords, LabelRefusal, LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved,
-    PolicyPassed, QuorumCertificate, TouchedPartitions, VerifiedLabels, VerifiedSelection,
-};
-use bailiwick_disclosure::{Checks, ReleaseEvent, ReleaseRefusal};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
 use bailiwick_envelope::certificate::VerifiedCertificate;
@@ -18,6 +13,11 @@ use bailiwick_envelope::evidence::{Evidence, PartPage};
 use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::theft::DeclaredTheft;
+use bailiwick_release_checks::checks::{
+    DoubtfulRecords, LabelRefusal, LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved,
+    PolicyPassed, QuorumCertificate, TouchedPartitions, VerifiedLabels, VerifiedSelection,
+};
+use bailiwick_release_checks::{Checks, ReleaseEvent, ReleaseRefusal};
 use bailiwick_types::RequestId;
 
 use super::basis::ReleaseBasis;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::evidence::{CompareReplica, OwnReplica};
-use bailiwick_disclosure::LogFollower;
-use bailiwick_disclosure::checks::{
+use bailiwick_release_checks::LogFollower;
+use bailiwick_release_checks::checks::{
     ConfirmedSelection, ListedRecords, LoggedRequest, VerifiedLabels, VoterAnswer,
 };
 use bailiwick_types::{Name, RequestId};

@@ -9,9 +9,11 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::evidence::PutPartial;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::ReleaseLogged;
-use bailiwick_disclosure::{ApprovableRelease, LogFollower, Outbox, ReleaseEvent, ReleaseOrder};
 use bailiwick_envelope::release::{ReleaseIntent, SealedPartial};
+use bailiwick_release_checks::checks::ReleaseLogged;
+use bailiwick_release_checks::{
+    ApprovableRelease, LogFollower, Outbox, ReleaseEvent, ReleaseOrder,
+};
 use bailiwick_types::RequestId;
 use tokio::time::Instant;
 

@@ -1,5 +1,5 @@
 //! The approver's step in settling a dispute (`bailiwick dispute reveal`): it seals the disputed
-//! session key to an auditor. The checks are in `bailiwick_disclosure::release::dispute`.
+//! session key to an auditor. The checks are in `bailiwick_release_checks::release::dispute`.
 
 use anyhow::Context;
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
@@ -7,11 +7,11 @@ use bailiwick_calls::{Cluster, calls, partitions};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::files;
-use bailiwick_disclosure::MemberKeys;
-use bailiwick_disclosure::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_envelope::EncapsulationKey;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_release_checks::MemberKeys;
+use bailiwick_release_checks::release::dispute::{Dispute, DisputedSession, Revelation};
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 

@@ -1,8 +1,8 @@
 //! Converts the vaults' replies about selected records into the types that the release checks take.
 //! Nothing is verified here.
 
-use bailiwick_disclosure::{EvidenceBlock, EvidencePage};
 use bailiwick_envelope::evidence::{Evidence, ProvenLeaf};
+use bailiwick_release_checks::{EvidenceBlock, EvidencePage};
 
 /// Converts a page of the home group's selection, or of a single voter's selection.
 pub(crate) fn evidence_page(page: Evidence) -> EvidencePage {

@@ -7,7 +7,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{IndexPage, ReadPeriodIndex};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::{
+use bailiwick_release_checks::checks::{
     FoldedCheckpoint, IndexRefusal, IndexVerifier, IndexedSelection, LoggedRequest, VerifiedLabels,
 };
 use bailiwick_types::RequestId;

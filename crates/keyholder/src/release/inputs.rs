@@ -15,12 +15,12 @@ use bailiwick_api::evidence::{CompareReplica, OwnReplica, PAGE_RECORDS, ReadEvid
 use bailiwick_api::order::ReadOrder;
 use bailiwick_calls::calls;
 use bailiwick_daemon::packed_evidence::READ_PACKED_EVIDENCE;
-use bailiwick_disclosure::LogFollower;
-use bailiwick_disclosure::checks::VoterAnswer;
 use bailiwick_envelope::approval::{Decision, RosterReference};
 use bailiwick_envelope::case::OrderForMember;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_release_checks::LogFollower;
+use bailiwick_release_checks::checks::VoterAnswer;
 use bailiwick_types::{Name, RequestId, Role, SelectionId, ShardId};
 use tokio::task::JoinError;
 use tokio_util::task::AbortOnDropHandle;

@@ -12,10 +12,10 @@ use std::sync::Mutex;
 
 use anyhow::Context;
 use bailiwick_daemon::{clock, files};
-use bailiwick_disclosure::accounting::{IssuedParts, Ledger};
-use bailiwick_disclosure::{MemberKeys, Seat};
 use bailiwick_envelope::Canonical;
 use bailiwick_locks::lock;
+use bailiwick_release_checks::accounting::{IssuedParts, Ledger};
+use bailiwick_release_checks::{MemberKeys, Seat};
 use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::keys::keystore::KeystoreError;

@@ -1,6 +1,6 @@
 //! Releases the shares for approved requests. It takes a request from its approval in the log to
 //! sealed partials in the leader's spool, where they wait for the recipient. The checks themselves
-//! are in `bailiwick-disclosure`.
+//! are in `bailiwick-release-checks`.
 
 mod basis;
 pub(super) mod checks;

@@ -14,12 +14,12 @@ use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::second_looks::next_to_count;
-use bailiwick_disclosure::{
+use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_release_checks::second_looks::next_to_count;
+use bailiwick_release_checks::{
     ApprovableRelease, DestroyedSecret, DueRelease, LogFollower, ReleaseAction, ReleaseEvent,
     ReleaseNews, ReleaseRefusal, ReleaseState, RequestEnd,
 };
-use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_types::{RequestId, Timestamp};
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;

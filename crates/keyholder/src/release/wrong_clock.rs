@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::checks::CommitteesCheckpoint;
+use bailiwick_release_checks::checks::CommitteesCheckpoint;
 
 use super::releases::{Release, Releases};
 use crate::follow::leader_connection::LeaderConnection;

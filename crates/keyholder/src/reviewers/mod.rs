@@ -32,8 +32,10 @@ use bailiwick_calls::{Cluster, ClusterOptions};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog, Post, TrustedPeople};
 use bailiwick_daemon::config::ConsoleSection;
 use bailiwick_daemon::http::{Denial, StatusCode};
-use bailiwick_disclosure::{EarlierRequests, JurisdictionTrust, LogFollower, PolicyCopies, Seat};
 use bailiwick_envelope::IdentityKey;
+use bailiwick_release_checks::{
+    EarlierRequests, JurisdictionTrust, LogFollower, PolicyCopies, Seat,
+};
 use bailiwick_types::{CertificateId, Jurisdiction, Name, codec};
 use futures::future::BoxFuture;
 use serde::Serialize;

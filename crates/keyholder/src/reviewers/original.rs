@@ -3,9 +3,9 @@
 use anyhow::Context;
 use bailiwick_api::desk::OrderFile;
 use bailiwick_daemon::http::{Denial, StatusCode};
-use bailiwick_disclosure::{JurisdictionTrust, OpenedOrder};
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_release_checks::{JurisdictionTrust, OpenedOrder};
 use bailiwick_types::RequestId;
 use base64::prelude::{BASE64_STANDARD, Engine};
 

@@ -4,11 +4,11 @@
 
 use bailiwick_api::console::Possible;
 use bailiwick_calls::orders::read_request;
-use bailiwick_disclosure::checks::day_old_certificate;
-use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::case::{Awaited, CaseView, RequestView};
 use bailiwick_locks::lock;
+use bailiwick_release_checks::checks::day_old_certificate;
+use bailiwick_release_checks::{JurisdictionTrust, Seat, SecondLookEffect};
 use bailiwick_types::{CertificateId, Jurisdiction, Name, RequestId, RequestState, Slot};
 
 use super::protocol::Fault;

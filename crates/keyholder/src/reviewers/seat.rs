@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::console::{SeatDetail, SeatReviewer};
 use bailiwick_daemon::http::Denial;
-use bailiwick_disclosure::{JurisdictionTrust, Seat};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_policy::vocabulary::DataCategory;
+use bailiwick_release_checks::{JurisdictionTrust, Seat};
 use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot};
 
 use super::ReviewService;

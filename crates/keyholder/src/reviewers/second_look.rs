@@ -3,11 +3,11 @@
 
 use bailiwick_api::console::OwnDecision;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::second_looks::{LoggedLook, SecondLookEffect};
-use bailiwick_disclosure::{JurisdictionTrust, LogFollower, Seat};
 use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::TrustRoster;
+use bailiwick_release_checks::second_looks::{LoggedLook, SecondLookEffect};
+use bailiwick_release_checks::{JurisdictionTrust, LogFollower, Seat};
 use bailiwick_types::{Name, RequestId, Timestamp};
 
 /// Returns the combined effect of the second looks at a request's decisions, according to this

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::{JurisdictionTrust, Seat, SecondLookEffect, TrustFile};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision, RefusalCode};
 use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::passkey::{Assertion, Credential, PasskeyKey};
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
+use bailiwick_release_checks::{JurisdictionTrust, Seat, SecondLookEffect, TrustFile};
 use bailiwick_testkit::requests::{in_review, request};
 use bailiwick_types::{Digest, Name, RequestState, Role, Slot, Timestamp};
 

@@ -8,11 +8,11 @@
 use std::collections::BTreeMap;
 use std::num::NonZero;
 
-use bailiwick_disclosure::resupply::{CollectedPart, OldSession, OldSessionError};
-use bailiwick_disclosure::{JurisdictionTrust, MemberKeys};
 use bailiwick_envelope::header::{SealedPart, SessionHeader};
 use bailiwick_envelope::resupply::Resupply;
 use bailiwick_envelope::roster::UpdateInForce;
+use bailiwick_release_checks::resupply::{CollectedPart, OldSession, OldSessionError};
+use bailiwick_release_checks::{JurisdictionTrust, MemberKeys};
 use bailiwick_types::SessionId;
 
 /// The result of collecting the successor's part of one session.

@@ -16,11 +16,11 @@ use bailiwick_api::resupply::{
 };
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
-use bailiwick_disclosure::resupply::CollectedPart;
-use bailiwick_disclosure::{JurisdictionTrust, Seat, SeenUpdates};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::resupply::Resupply;
 use bailiwick_envelope::roster::{Roster, UpdateInForce};
+use bailiwick_release_checks::resupply::CollectedPart;
+use bailiwick_release_checks::{JurisdictionTrust, Seat, SeenUpdates};
 use bailiwick_types::{Digest, KeyId, ShardId, Slot, Timestamp};
 use tokio::sync::{Notify, watch};
 

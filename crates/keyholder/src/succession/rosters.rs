@@ -18,13 +18,13 @@ use anyhow::Context;
 use bailiwick_daemon::data_lock::DataLock;
 #[cfg(feature = "full")]
 use bailiwick_daemon::files;
-use bailiwick_disclosure::{ApprovableRelease, Checks, KeptCapsules, StoredMaterial};
-#[cfg(feature = "full")]
-use bailiwick_disclosure::{DraftKeys, MemberKeys, TrustFile};
 #[cfg(feature = "full")]
 use bailiwick_envelope::certificate::{KeyCertificate, VerifiedCertificate};
 #[cfg(feature = "full")]
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
+use bailiwick_release_checks::{ApprovableRelease, Checks, KeptCapsules, StoredMaterial};
+#[cfg(feature = "full")]
+use bailiwick_release_checks::{DraftKeys, MemberKeys, TrustFile};
 #[cfg(feature = "full")]
 use bailiwick_types::{CertificateId, Digest};
 use tokio::sync::{Notify, watch};

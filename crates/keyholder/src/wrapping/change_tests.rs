@@ -5,8 +5,8 @@ use std::io::Read;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::time::{Duration, SystemTime};
 
-use bailiwick_disclosure::DraftKeys;
 use bailiwick_random::rng;
+use bailiwick_release_checks::DraftKeys;
 use bailiwick_types::{Digest, HoldId};
 
 use super::rescue::{self, REQUEST_LIFETIME, RescueRequest};

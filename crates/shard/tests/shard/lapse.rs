@@ -15,7 +15,6 @@ mod people;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_disclosure::Seat;
 use bailiwick_envelope::certificate::{KeyCertificate, Member, MemberSignature};
 use bailiwick_envelope::erasure::{EraseIntent, ErasureAttestation, ErasureStep};
 use bailiwick_envelope::header::{HeaderBody, SessionHeader, edge_certificate_hash};
@@ -24,6 +23,7 @@ use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_envelope::{IdentityKey, certificate};
+use bailiwick_release_checks::Seat;
 use bailiwick_shard::{CertificatePlan, CommandBody, Entry, Outcome, PlannedPeriod, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{

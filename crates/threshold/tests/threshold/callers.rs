@@ -1,4 +1,4 @@
-//! Scans the sources to check that only `bailiwick-disclosure` can compute a member's values.
+//! Scans the sources to check that only `bailiwick-release-checks` can compute a member's values.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ fn only_disclosure_opens_parts() {
         }
 
         seen += files.len();
-        if ["threshold", "disclosure"].contains(&name.as_str()) {
+        if ["threshold", "release-checks"].contains(&name.as_str()) {
             continue;
         }
 

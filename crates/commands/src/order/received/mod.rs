@@ -16,7 +16,7 @@ use bailiwick_casework::profile::Profile;
 use bailiwick_casework::search::needs_search;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{
+use bailiwick_order_files::{
     Aim, Assumption, Document, Draft, Missing, Objection, Part, ReadError, Received, Template,
     assess, template,
 };
@@ -145,7 +145,7 @@ pub fn read(
         ));
     }
 
-    let received = match bailiwick_intake::read(&bytes) {
+    let received = match bailiwick_order_files::read(&bytes) {
         Err(ReadError::Own) => {
             return super::import(file, options.policy.as_deref(), profile, output);
         }
@@ -169,7 +169,7 @@ pub fn read(
 pub fn import(file: &Path, profile: Option<&Path>, output: Output) -> Option<Result<(), Failure>> {
     let bytes = std::fs::read(file).ok()?;
     let is_xml = bytes.trim_ascii_start().starts_with(b"<");
-    match bailiwick_intake::read(&bytes) {
+    match bailiwick_order_files::read(&bytes) {
         Err(ReadError::Own) => None,
         Err(ReadError::Unreadable(_)) if !is_xml => None,
         Err(error) => Some(Err(not_read(file, &error))),
@@ -221,7 +221,7 @@ pub fn convert(
 ) -> Result<(), Failure> {
     let file = &options.file;
     let bytes = std::fs::read(file).for_file(file)?;
-    let received = bailiwick_intake::read(&bytes).map_err(|error| not_read(file, &error))?;
+    let received = bailiwick_order_files::read(&bytes).map_err(|error| not_read(file, &error))?;
     let files: Vec<&PathBuf> = (!received.typed)
         .then_some(file)
         .into_iter()
@@ -563,7 +563,7 @@ issuing = { kind = "court", date = 2026-12-21 }
         let number = r#"phone_numbers = ["+49 30 1234567"]"#;
         std::fs::write(&file, CERTIFICATE.replace(users, number)).unwrap();
 
-        let received = bailiwick_intake::read(&std::fs::read(&file).unwrap()).unwrap();
+        let received = bailiwick_order_files::read(&std::fs::read(&file).unwrap()).unwrap();
         let policy = include_str!("../../../../../config/policies/EU.toml");
         let search = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
         for (section, is_missing) in [("", true), (search, false)] {

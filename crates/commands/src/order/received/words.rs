@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use bailiwick_intake::{Aim, Assumption, Authority, Objection, Part, Received, Said};
+use bailiwick_order_files::{Aim, Assumption, Authority, Objection, Part, Received, Said};
 
 use super::ReadView;
 

@@ -4,7 +4,7 @@
 //! choice is made, and then does not send it. A value that arrives nevertheless is never dropped:
 //! its field stays in view, and a period that contradicts the choice is refused.
 
-use bailiwick_intake::Draft;
+use bailiwick_order_files::Draft;
 
 use super::extent::EXTENT;
 use super::until::{PERIOD_END, PERIOD_START};

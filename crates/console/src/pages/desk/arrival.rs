@@ -12,7 +12,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::moment::Moment;
 use bailiwick_casework::form_times::{self, FIRST_ENTRY, OWN_DEADLINE};
 use bailiwick_daemon::clock;
-use bailiwick_intake::{Mail, ReadError};
+use bailiwick_order_files::{Mail, ReadError};
 use bailiwick_types::Digest;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
@@ -26,7 +26,7 @@ use crate::pages::original::fetch;
 use crate::visit::{Fields, PathParameters, Visit};
 
 /// The maximum time that a clerk waits for files to be parsed. The parsing need not be cancelled,
-/// because `bailiwick-intake` limits the work that a file can cause.
+/// because `bailiwick-order-files` limits the work that a file can cause.
 const PARSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long an attempt to enter an order counts as its first entry while no request exists.
 const ENTRY_TIME: Duration = Duration::from_secs(600);

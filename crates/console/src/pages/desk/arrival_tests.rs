@@ -598,9 +598,9 @@ async fn an_e_mailed_preservation_stays_a_task_until_its_hold_exists() {
 /// The approvers' tests verify the same seal, on the files that the console sends here.
 #[tokio::test]
 async fn a_sealed_original_is_entered_without_a_call() {
-    const SEAL: &[u8] = include_bytes!("../../../../disclosure/src/tests/case/seals/seal.der");
+    const SEAL: &[u8] = include_bytes!("../../../../release-checks/src/tests/case/seals/seal.der");
     const CERTIFICATE: &[u8] =
-        include_bytes!("../../../../disclosure/src/tests/case/seals/certificate.der");
+        include_bytes!("../../../../release-checks/src/tests/case/seals/certificate.der");
     const FORM: &[u8] = b"account-1, please";
 
     let mail = mail_with(&[FORM, SEAL]);

@@ -9,7 +9,7 @@ use bailiwick_casework::time_zone::{Zone, is_ambiguous};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{FILES_BYTES, attachments_digest};
 use bailiwick_envelope::sha256;
-use bailiwick_intake::{Aim, Draft, Input, Missing, ReadError, Received, input};
+use bailiwick_order_files::{Aim, Draft, Input, Missing, ReadError, Received, input};
 use bailiwick_policy::vocabulary::{CaseType, Extent, Priority};
 use bailiwick_policy::{IntakeFindings, Order, OrderRefusal, UtcOffset};
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
@@ -841,7 +841,7 @@ mod tests {
     fn a_message_without_a_kind_of_case_takes_it_from_the_offence() {
         use crate::pages::desk::fields::OrderForm;
 
-        let received = bailiwick_intake::read(FORM.as_bytes()).expect("a form");
+        let received = bailiwick_order_files::read(FORM.as_bytes()).expect("a form");
         let policy = include_str!("../../../../../config/policies/EU.toml");
         let mut draft = OrderDraft {
             source: Arc::new(Source::from_received(received)),
@@ -890,7 +890,7 @@ mod tests {
 
     #[test]
     fn a_message_is_kept_without_its_documents() {
-        let received = bailiwick_intake::read(FORM.as_bytes()).expect("a form");
+        let received = bailiwick_order_files::read(FORM.as_bytes()).expect("a form");
         let Source::Received(kept) = Source::from_received(received) else {
             panic!("it was received");
         };

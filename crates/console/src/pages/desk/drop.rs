@@ -10,7 +10,7 @@ use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{OfHold, OfRequest, RequestDetail};
-use bailiwick_intake::ReadError;
+use bailiwick_order_files::ReadError;
 use bailiwick_types::{Jurisdiction, RequestId};
 use serde::Deserialize;
 

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use bailiwick_intake::Draft;
+use bailiwick_order_files::Draft;
 use bailiwick_policy::vocabulary::{DataCategory, Extent};
 use bailiwick_types::Timestamp;
 

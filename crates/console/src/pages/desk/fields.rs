@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_casework::time_zone::meanings;
-use bailiwick_intake::{Input, input};
+use bailiwick_order_files::{Input, input};
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::vocabulary::{CaseType, Extent, Priority};
 use bailiwick_types::{Name, Timestamp};

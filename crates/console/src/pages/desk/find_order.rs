@@ -8,7 +8,7 @@ use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::found::FoundFile;
 pub(super) use bailiwick_casework::mail::with_attachments;
 use bailiwick_envelope::order::attachments_digest;
-use bailiwick_intake::{ReadError, Received, superseded};
+use bailiwick_order_files::{ReadError, Received, superseded};
 use bailiwick_policy::Order;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde_json::{Map, Value};
@@ -127,7 +127,7 @@ fn is_plain_text(file: &[u8]) -> bool {
 /// Parses a file. The parser reports all unknown JSON as an order in Bailiwick's own format, so
 /// JSON without any order field is turned into an error here.
 fn read(file: &[u8]) -> Result<Received, ReadError> {
-    match bailiwick_intake::read(file) {
+    match bailiwick_order_files::read(file) {
         Err(ReadError::Own) if !is_own(file) => {
             let reason = "JSON without any field of an order";
             Err(ReadError::Unreadable(reason.to_owned()))

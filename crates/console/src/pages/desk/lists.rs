@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::desk::{AuthorityCard, AuthorityCards, PolicyText};
 use bailiwick_envelope::ticket::DRILL;
-use bailiwick_intake::Draft;
+use bailiwick_order_files::Draft;
 use bailiwick_policy::law::{CategoryTerms, Instrument};
 use bailiwick_policy::vocabulary::{DataCategory, Extent};
 use bailiwick_policy::{Law, Policy};

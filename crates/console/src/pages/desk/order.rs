@@ -15,7 +15,7 @@ use bailiwick_api::desk::OrderSummary;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::sha256;
-use bailiwick_intake::input;
+use bailiwick_order_files::input;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{Order, is_same_reference};
 use bailiwick_sandbox::find_seal;

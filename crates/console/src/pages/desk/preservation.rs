@@ -16,7 +16,7 @@ use bailiwick_casework::plan::{Action, Demand, Lookups, Options, Plan, Warning, 
 use bailiwick_daemon::clock;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Canonical, sha256};
-use bailiwick_intake::Draft;
+use bailiwick_order_files::Draft;
 use bailiwick_types::account::{has_mark, number_or_address, plain, unmarked};
 use bailiwick_types::{Category, Digest, Jurisdiction, RejectionCode, Timestamp};
 

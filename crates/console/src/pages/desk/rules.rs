@@ -7,7 +7,7 @@ use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::RefusalCode;
-use bailiwick_intake::{Objection, assess, assess_order};
+use bailiwick_order_files::{Objection, assess, assess_order};
 use bailiwick_policy::emergency::allows_victim_exception;
 use bailiwick_policy::vocabulary::SubjectRole;
 use bailiwick_policy::{Order, OutcomeKind, Reason, RuleId};

@@ -2,7 +2,7 @@
 //! it is complete, and from the authority's file until then.
 
 use bailiwick_answer::Language;
-use bailiwick_intake::{Identifier, Part, ReadError, Received};
+use bailiwick_order_files::{Identifier, Part, ReadError, Received};
 use bailiwick_policy::Order;
 use bailiwick_types::{Name, Timestamp};
 

@@ -10,7 +10,7 @@ use bailiwick_answer::Language;
 use bailiwick_casework::target_line::{TargetLine, TimeProblem};
 use bailiwick_casework::time_zone::Zone;
 use bailiwick_client::normalise::target::Reading;
-use bailiwick_intake::Draft;
+use bailiwick_order_files::Draft;
 use bailiwick_policy::connection::{Connection, format_time};
 use bailiwick_types::account::marked;
 use bailiwick_types::{Jurisdiction, Timestamp};

@@ -1,7 +1,7 @@
 //! Has the sandbox draw the faxes among an order's files, and prepares their pages for the
 //! template.
 
-use bailiwick_intake::{Fax, FaxPage};
+use bailiwick_order_files::{Fax, FaxPage};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use crate::visit::Visit;

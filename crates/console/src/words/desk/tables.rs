@@ -230,7 +230,7 @@ pub(crate) fn unprotected(language: Language) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_intake::{Draft, Input, input};
+    use bailiwick_order_files::{Draft, Input, input};
 
     use super::*;
 

@@ -12,7 +12,7 @@ use bailiwick_casework::mail::messages::FilingAction::{
 use bailiwick_casework::mail::messages::MessageState::{self, Suggested, Unread, Unsorted};
 use bailiwick_casework::mail::messages::{Conversation, SenderCheck};
 use bailiwick_casework::mail::service::words;
-use bailiwick_intake::superseded;
+use bailiwick_order_files::superseded;
 
 use super::*;
 

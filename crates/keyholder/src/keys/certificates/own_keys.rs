@@ -10,10 +10,10 @@ use bailiwick_api::erasure::{ErasurePage, ReadErasures};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
-use bailiwick_disclosure::{DraftKeys, LogFollower, OwnErasures, UnverifiedKeys};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::erasure::ErasureAttestation;
+use bailiwick_release_checks::{DraftKeys, LogFollower, OwnErasures, UnverifiedKeys};
 use bailiwick_types::limits::CERTIFICATE_PERIODS;
 use bailiwick_types::{CertificateId, KeyId, Timestamp};
 

@@ -1,22 +1,22 @@
 //! An approver for the three-year simulation. It uses the same functions as a running approver to
 //! read the log, certify keys, and destroy the keys that are due.
 //!
-//! It has no data folder, which a separate simulation in `bailiwick-approver` covers. It does not
+//! It has no data folder, which a separate simulation in `bailiwick-keyholder` covers. It does not
 //! release shares either, because this simulation's records cannot be decrypted.
 
 use std::convert::Infallible;
 use std::time::Duration;
 
-use bailiwick_disclosure::checks::{ClosingAnswer, CommitteesCheckpoint, ConfirmedClosing};
-use bailiwick_disclosure::{
-    DraftKeys, ErasureAction, JurisdictionTrust, LogFollower, MemberKeys, Seat, VouchedCheckpoint,
-};
 use bailiwick_envelope::certificate::{
     CertificateBody, KeyCertificate, MemberSignature, VerifiedCertificate,
 };
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::schedule::Retention;
+use bailiwick_release_checks::checks::{ClosingAnswer, CommitteesCheckpoint, ConfirmedClosing};
+use bailiwick_release_checks::{
+    DraftKeys, ErasureAction, JurisdictionTrust, LogFollower, MemberKeys, Seat, VouchedCheckpoint,
+};
 use bailiwick_shard::{CommandBody, Outcome, query};
 use bailiwick_tlog::{Checkpoint, SignedCheckpoint, sign_checkpoint};
 use bailiwick_types::{Digest, KeyId, Role, codec};

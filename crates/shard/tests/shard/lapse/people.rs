@@ -4,12 +4,12 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_disclosure::{JurisdictionTrust, TrustFile};
 use bailiwick_envelope::hold::HoldOrder;
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::roster::{Departure, RosterUpdate};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
+use bailiwick_release_checks::{JurisdictionTrust, TrustFile};
 use bailiwick_shard::{CommandBody, Entry, Outcome};
 use bailiwick_types::{Digest, Name, Role, Slot};
 

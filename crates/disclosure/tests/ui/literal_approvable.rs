@@ -1,5 +1,0 @@
-use bailiwick_disclosure::ApprovableRelease;
-
-fn main() {
-    let _ = ApprovableRelease { checks: todo!(), seat: todo!(), intent: todo!(), stored_material: todo!(), sources: todo!(), prepared_partial: todo!() }; //~ E0451 //~ is private
-}

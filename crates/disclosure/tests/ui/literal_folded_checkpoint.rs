@@ -1,5 +1,0 @@
-use bailiwick_disclosure::checks::FoldedCheckpoint;
-
-fn main() {
-    let _ = FoldedCheckpoint { reference: todo!() }; //~ E0451
-}

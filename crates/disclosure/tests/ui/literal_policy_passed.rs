@@ -1,5 +1,0 @@
-use bailiwick_disclosure::checks::PolicyPassed;
-
-fn main() {
-    let _ = PolicyPassed { request: todo!(), selection: todo!(), seat: todo!(), asker: todo!(), evaluations: todo!(), basis: todo!() }; //~ E0451
-}

@@ -1,5 +1,0 @@
-use bailiwick_disclosure::checks::ReleaseLogged;
-
-fn main() {
-    let _ = ReleaseLogged { request: todo!(), leaf_index: 0 }; //~ E0451
-}

@@ -1,8 +1,0 @@
-use bailiwick_disclosure::{ApprovableRelease, ReleaseOrder};
-
-/// Without the release leaf.
-fn skip_the_leaf(approvable: ApprovableRelease) {
-    let _ = ReleaseOrder { approvable, logged: todo!() }; //~ E0451
-}
-
-fn main() {}

@@ -1,5 +1,0 @@
-use bailiwick_disclosure::SubjectsConfirmed;
-
-fn main() {
-    let _ = SubjectsConfirmed { request: todo!(), seat: todo!(), document: todo!(), people: 0 }; //~ due to private fields
-}

@@ -1,7 +1,0 @@
-use bailiwick_disclosure::ReleaseOrder;
-
-fn copy(order: &ReleaseOrder) -> ReleaseOrder {
-    order.clone() //~ E0308
-}
-
-fn main() {}

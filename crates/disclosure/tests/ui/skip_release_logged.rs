@@ -1,7 +1,0 @@
-use bailiwick_disclosure::{ApprovableRelease, ReleaseOrder};
-
-fn skip_the_leaf(approvable: ApprovableRelease) {
-    let _ = ReleaseOrder::new(approvable); //~ E0061
-}
-
-fn main() {}

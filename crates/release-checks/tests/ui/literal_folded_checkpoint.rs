@@ -1,0 +1,5 @@
+use bailiwick_release_checks::checks::FoldedCheckpoint;
+
+fn main() {
+    let _ = FoldedCheckpoint { reference: todo!() }; //~ E0451
+}
