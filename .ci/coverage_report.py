@@ -53,8 +53,8 @@ def read_sources(lcov: Path) -> Iterator[Source]:
 
 def test_modules() -> set[Path]:
     """Returns the files and folders of the modules that only tests compile."""
-    modules = {Path("crates/testkit")}
-    for file in Path("crates").glob("*/src/**/*.rs"):
+    modules = {Path("crates/support/testkit")}
+    for file in Path("crates").glob("*/*/src/**/*.rs"):
         is_root = file.stem in ("lib", "main", "mod")
         folder = file.parent if is_root else file.with_suffix("")
         for module in TEST_MODULE.finditer(file.read_text()):
@@ -96,7 +96,7 @@ def main(lcov: Path, never_entered: Path) -> None:
         ]
 
         listed += functions
-        for name in (path.parts[1], "in all"):
+        for name in (path.parts[2], "in all"):
             total[name] += len(counts)
             covered[name] += sum(count > 0 for count in counts)
             unentered[name] += len(functions)

@@ -9,7 +9,7 @@ import tomllib
 from pathlib import Path
 
 LICENCE_FILES = ("license", "licence", "copying", "notice", "copyright", "unlicense")
-FONT_FOLDER = Path("crates/answer/fonts")
+FONT_FOLDER = Path("crates/orders/answer/fonts")
 # The name and the licence of each font family, by the name of its licence file.
 FONTS = {
     "LICENSE": ("DejaVu Sans", "Bitstream-Vera"),

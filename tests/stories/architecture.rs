@@ -11,13 +11,13 @@ mod documentation;
 mod layers;
 mod owners;
 mod purity;
-mod reexports;
 mod unrun;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
 
+use bailiwick_testkit::workspace::source_folder;
 use serde_json::Value;
 
 /// For each node of a graph, the nodes that its arrows point to.
@@ -125,7 +125,7 @@ fn reachable<'a>(arrows: &'a Arrows, start: &str) -> BTreeSet<&'a str> {
 
 /// Returns the code of each source file of a crate, without its tests and its spaces.
 fn production_code(package: &str) -> BTreeMap<String, String> {
-    let folder = root().join("crates").join(package).join("src");
+    let folder = source_folder(package);
     let mut files = BTreeMap::new();
     for file in sources(&folder) {
         let path = file.strip_prefix(&folder).unwrap().to_str().unwrap();

@@ -7,9 +7,9 @@
 //!
 //! ```text
 //! 1   each table of the record store is one tree
-//! 2   a table with random keys is split into pieces (crates/storage/src/pieces.rs)
-//! 3   large tables are runs of segment files (crates/storage/src/runs/mod.rs)
-//! 4   the index of a segment file can have a patch (crates/storage/src/runs/patch.rs)
+//! 2   a table with random keys is split into pieces (crates/records/storage/src/pieces.rs)
+//! 3   large tables are runs of segment files (crates/records/storage/src/runs/mod.rs)
+//! 4   the index of a segment file can have a patch (crates/records/storage/src/runs/patch.rs)
 //! ```
 //!
 //! To write the folder of a version that has none, set `BAILIWICK_WRITE_FIXTURES`, as in

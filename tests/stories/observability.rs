@@ -625,7 +625,7 @@ fn no_label_can_carry_text() -> anyhow::Result<()> {
         "desk",
         "witness",
     ]
-    .map(|name| project().join("crates").join(name).join("src"))
+    .map(bailiwick_testkit::workspace::source_folder)
     .to_vec();
 
     while let Some(folder) = folders.pop() {

@@ -2,15 +2,15 @@
 //! into the records of a log shipper's body, as the edge does.
 
 #[allow(dead_code, unreachable_pub, unexpected_cfgs, reason = "a part is used")]
-#[path = "../../../crates/transport/src/frame.rs"]
+#[path = "../../../crates/net/transport/src/frame.rs"]
 pub(crate) mod frame;
 #[allow(dead_code, unreachable_pub, reason = "a part is used")]
-#[path = "../../../crates/transport/src/limits.rs"]
+#[path = "../../../crates/net/transport/src/limits.rs"]
 pub(crate) mod limits;
-#[path = "../../../crates/edge/src/ingest/split.rs"]
+#[path = "../../../crates/records/edge/src/ingest/split.rs"]
 mod split;
 #[allow(dead_code, unexpected_cfgs, reason = "a part is used")]
-#[path = "../../../crates/transport/src/wire.rs"]
+#[path = "../../../crates/net/transport/src/wire.rs"]
 mod wire;
 
 use std::time::Duration;

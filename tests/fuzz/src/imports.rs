@@ -1,7 +1,7 @@
 //! Imports an input as a file of records, from the detection of its format to the edge's answers.
 
 #[allow(dead_code, reason = "a part is used")]
-#[path = "../../../crates/import/src/fake_edge.rs"]
+#[path = "../../../crates/records/import/src/fake_edge.rs"]
 mod fake_edge;
 
 use std::sync::Arc;

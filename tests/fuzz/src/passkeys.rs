@@ -5,7 +5,7 @@
 //! public key <part> authenticatorData <part> clientDataJSON <part> signature
 //! ```
 
-#[path = "../../../crates/console/src/attestation.rs"]
+#[path = "../../../crates/orders/console/src/attestation.rs"]
 mod attestation;
 
 use bailiwick_envelope::Canonical;

@@ -10,10 +10,10 @@
 //! ```
 
 #[allow(dead_code, unreachable_pub, unused_imports, reason = "a part is used")]
-#[path = "../../../crates/signature/src/pdf/mod.rs"]
+#[path = "../../../crates/orders/signature/src/pdf/mod.rs"]
 mod reader;
 #[allow(dead_code, unexpected_cfgs, reason = "a part is used")]
-#[path = "../../../crates/signature/src/pdf/tests/sample.rs"]
+#[path = "../../../crates/orders/signature/src/pdf/tests/sample.rs"]
 mod sample;
 
 use bailiwick_signature::{earlier_revisions, verify};

@@ -1,9 +1,46 @@
 //! Which crate may use which: the drawing in docs/internals/architecture.md, checked against
 //! `cargo metadata`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use bailiwick_testkit::workspace::crate_folders;
 
 use super::{dependencies, drawing, reachable};
+
+/// Each folder of `crates`, and the other folders and single crates that its crates may use.
+const FOLDERS: [(&str, &[&str]); 7] = [
+    ("core", &[]),
+    ("net", &["core"]),
+    ("records", &["core", "net"]),
+    ("keys", &["core", "net"]),
+    ("orders", &["core", "net", "keys", "import"]),
+    ("program", &["core", "net", "records", "keys", "orders"]),
+    ("support", &["core"]),
+];
+
+#[test]
+fn each_folder_uses_only_the_folders_that_it_may_use() {
+    let paths = crate_folders();
+    let folder_of = |name: &str| {
+        let path = paths.iter().find(|path| path.ends_with(name)).unwrap();
+        path.iter().nth_back(1).unwrap().to_str().unwrap()
+    };
+
+    let allowed = BTreeMap::from(FOLDERS);
+    for (name, libraries) in dependencies() {
+        let folder = folder_of(&name);
+        let ours = libraries
+            .iter()
+            .filter_map(|library| library.strip_prefix("bailiwick-"));
+        for used in ours.filter(|used| folder_of(used) != folder) {
+            assert!(
+                allowed[folder].contains(&folder_of(used)) || allowed[folder].contains(&used),
+                "{folder}/{name} must not use {}/{used}",
+                folder_of(used)
+            );
+        }
+    }
+}
 
 #[test]
 fn the_crates_use_each_other_as_drawn() {

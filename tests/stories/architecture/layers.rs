@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::{Arrows, reachable, root, sources};
+use super::{Arrows, reachable, source_folder, sources};
 
 #[test]
 fn commands_do_not_import_each_other_in_a_cycle() {
@@ -65,7 +65,7 @@ fn assert_no_import_cycle(package: &str, known: [&str; 2]) {
 /// Reads the table of layers in a crate's `lib.rs`, and returns each module's depth below the top.
 /// A line starts with the name of a layer, or is indented to continue one.
 fn layers(package: &str) -> BTreeMap<String, usize> {
-    let path = root().join("crates").join(package).join("src/lib.rs");
+    let path = source_folder(package).join("lib.rs");
     let text = std::fs::read_to_string(path).unwrap();
     let (_, section) = text.split_once("//! # Layers\n").unwrap();
     let table = section.split("//! ```").nth(1).unwrap();
@@ -106,7 +106,7 @@ fn assert_layers(package: &str) {
 /// Returns the top-level modules that each top-level module of a crate imports. Files of tests
 /// and the fixtures that tests share do not count.
 fn module_imports(package: &str) -> Arrows {
-    let folder = root().join("crates").join(package).join("src");
+    let folder = source_folder(package);
     let mut code: BTreeMap<String, String> = BTreeMap::new();
     for file in sources(&folder) {
         let path = file.strip_prefix(&folder).unwrap().with_extension("");

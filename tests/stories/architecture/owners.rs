@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{production_code, root, sources};
+use super::{production_code, root, source_folder, sources};
 
 /// A vault must have only one path into a Raft log, so that every proposed command passes the
 /// version check.
 #[test]
 fn a_vault_proposes_in_one_place() {
     let mut places = Vec::new();
-    for file in sources(&root().join("crates/vault/src")) {
+    for file in sources(&root().join("crates/records/vault/src")) {
         let code: String = std::fs::read_to_string(&file)
             .unwrap()
             .split_whitespace()
@@ -118,7 +118,6 @@ fn only_the_gate_writes_to_an_authority() {
         ),
     ];
 
-    let crates = root().join("crates");
     let mut users: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for name in [
         "answer",
@@ -130,8 +129,10 @@ fn only_the_gate_writes_to_an_authority() {
         "devcluster",
         "mail",
     ] {
-        for file in sources(&crates.join(name).join("src")) {
-            let path = file.strip_prefix(&crates).unwrap().to_str().unwrap();
+        let folder = source_folder(name);
+        let group = folder.ancestors().nth(2).unwrap();
+        for file in sources(&folder) {
+            let path = file.strip_prefix(group).unwrap().to_str().unwrap();
             let text = std::fs::read_to_string(&file).unwrap();
             let code = text.split("mod tests {").next().unwrap();
             let code: String = code.split_whitespace().collect();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{dependencies, production_code, root, sources};
+use super::{dependencies, production_code, root, source_folder, sources};
 
 /// Crates without tokio, sockets, files, clocks or OS randomness.
 const PURE: &[&str] = &[
@@ -49,7 +49,7 @@ fn pure_crates_are_pure() {
     }
 
     for name in PURE {
-        for file in sources(&root().join("crates").join(name).join("src")) {
+        for file in sources(&source_folder(name)) {
             // Test modules may read a clock to time what they test.
             let is_test = file.ends_with("tests.rs")
                 || file.components().any(|part| part.as_os_str() == "tests");

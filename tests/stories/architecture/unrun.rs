@@ -228,7 +228,10 @@ fn read_all(places: &[&str]) -> BTreeMap<String, String> {
 fn inputs() -> Vec<Input> {
     let mut inputs = Vec::new();
     for (name, text) in read_all(&RUN) {
-        let only_reads = ["tests/stories/architecture", "crates/cli/src/reference"];
+        let only_reads = [
+            "tests/stories/architecture",
+            "crates/program/cli/src/reference",
+        ];
         if only_reads.iter().any(|start| name.starts_with(start)) {
             continue;
         }

@@ -26,7 +26,7 @@ use toml::{Table, Value};
 
 use super::{BOTH_QUORUMS, one_record, refused_with};
 
-#[path = "../../../crates/envelope/tests/passkeys/signer.rs"]
+#[path = "../../../crates/core/envelope/tests/passkeys/signer.rs"]
 mod signer;
 
 /// The approver for which anna decides.

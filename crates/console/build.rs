@@ -1,5 +1,0 @@
-//! Generates this crate's texts from `crates/texts/locales/*/console.ftl`.
-
-fn main() -> std::process::ExitCode {
-    bailiwick_texts::build("console")
-}
