@@ -9,8 +9,7 @@ cd "$(dirname "$0")/../.."
 source=$(pwd -P)
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}/keyholder")
 
-# Without this flag, the crates of the offered library keep all their items, even without the feature `full`.
-rust_flags=(--cfg=keyholder_build) c_flags=()
+rust_flags=() c_flags=()
 # Messages of panics and debug information name source files. Of several matching prefixes, the last one counts.
 for prefix in "$source=/bailiwick" "${CARGO_HOME:-$HOME/.cargo}=/cargo" "$(rustc --print sysroot)=/rust" "$target=/target"; do
     rust_flags+=("--remap-path-prefix=$prefix")

@@ -12,9 +12,9 @@
 //! The operations for a single block, in [`crate::session`] and [`crate::numbers`], serve edges and
 //! vaults of earlier releases.
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use bailiwick_envelope::numbers::NumberTag;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use bailiwick_envelope::rank::Rank;
 use bailiwick_types::ShardId;
 use bytes::Bytes;
@@ -63,7 +63,7 @@ pub struct TaggedBlock<B = Bytes> {
     pub ranks: B,
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl TaggedBlock {
     /// Creates a tagged block. `numbers` and `ranks` have one item for each record, or are empty.
     pub fn new(wire: Bytes, contents: Bytes, numbers: &[NumberTag], ranks: &[Rank]) -> Self {

@@ -8,9 +8,9 @@ use bailiwick_envelope::case::{Correction, PendingStep};
 
 use crate::cluster::{GroupStatus, ReplicaCondition, ReplicaStatus};
 use crate::desk::RequestDetail;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::desk::TaskKind;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::moment::Moment;
 use crate::queue::QueueEntry;
 
@@ -69,7 +69,7 @@ impl RequestDetail {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl TaskKind {
     /// Works like [`Self::for_step`], for one line of a request's `waits_for`.
     pub fn awaited(waits_for: &str) -> Option<(Self, Option<Moment>)> {

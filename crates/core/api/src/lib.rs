@@ -6,60 +6,60 @@
 //! This crate only defines the types. `bailiwick_client::calls` pairs each operation with its
 //! request and reply. Signed objects are sent as their canonical bytes.
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod account;
 pub mod approver;
 pub mod blocks;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod cases;
 pub mod cluster;
 pub mod compat;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod confirmations;
 pub mod console;
 pub mod coverage;
 pub mod desk;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod edge;
 pub mod erasure;
 pub mod evidence;
 pub mod hold;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod ingest;
 pub mod log;
 pub mod moment;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod number_rows;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod numbers;
 pub mod objection;
 pub mod order;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod packages;
 pub mod partition;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod placement;
 pub mod queue;
 pub mod refusal;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod register;
 pub mod request;
 pub mod resupply;
 pub mod root;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod roster;
 pub mod schema;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod search;
 pub mod services;
 pub mod session;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod snapshot;
 
 pub use refusal::Refusal;
 
 /// The types of holds and authorities, under the module name of release 8ef5708.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[deprecated(note = "use `desk`")]
 #[doc(hidden)]
 pub mod keeping {

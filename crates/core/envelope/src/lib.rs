@@ -31,7 +31,7 @@ pub use bailiwick_hashing::{Message, SecretDigests};
 #[doc(hidden)]
 // Earlier releases called this module `former`.
 pub use committee::departed_members as former;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use committee::{authorisation, residency};
 pub use committee::{
     certificate, departed_members, enrolment, key_check, offer, people, reserve, resupply, roster,
@@ -40,7 +40,7 @@ pub use committee::{
 pub use encoding::{Canonical, DecodeError, Decoder, Encoder};
 pub use fields::Field;
 pub use keys::{EncapsulationKey, IdentityKey, Signature, SigningKey};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use log::event;
 pub use log::{change, continuation, coverage, leaf, report, step, tally, total};
 pub use records::origin;
@@ -48,15 +48,15 @@ pub use records::{
     acknowledgement, block, details, header, label, layout, loss, numbers, partition,
     pseudonym_keys, search, session_state, theft,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use records::{declared_loss, ending, rank, record};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use requests::excerpt;
 pub use requests::{
     approval, assessment, case, evidence, found, letter_case, notice, order, panel, refusal,
     release, request, second_look, selection, statement, ticket,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use retention::retraction_review;
 pub use retention::{closing, consent, erasure, hold, index, preservation, proposal, retraction};
 pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, hash_each, mac, sha256, sha256_each};

@@ -293,7 +293,7 @@ fn tagged_message(text: &str, group: &str, fill: impl FnOnce(&mut Encoder)) -> E
 }
 
 /// Returns the bytes that `H(T, ..)` passes to SHA-256.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub(crate) fn hash_input(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Vec<u8> {
     tagged_message(tag.as_str(), "", fill).finish()
 }

@@ -20,33 +20,33 @@
 
 pub mod checkpoint;
 pub mod cosignature;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod difference;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod fork;
 pub mod hash;
 pub mod log;
 pub mod note;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod policy;
 pub mod range;
 pub mod signed;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod submission;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod tiles;
 pub mod tree;
 pub mod verify;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod witness;
 
 pub use checkpoint::{
     Checkpoint, CheckpointError, MAX_CHECKPOINT_BYTES, MAX_EXTENSION_BYTES, MAX_ORIGIN_BYTES,
 };
 pub use cosignature::{MAX_TIME_SECONDS, cosign, cosign_note, verify_cosignature};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use difference::{Change, Comparison, Difference};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use fork::ForkProof;
 pub use hash::{HASH_BYTES, Hash, empty_root, leaf_hash, node_hash, sha256};
 pub use log::{
@@ -57,20 +57,20 @@ pub use note::{
     KeyType, MAX_NAME_BYTES, MAX_SIGNATURE_BYTES, NoteSignature, NoteSignatureError, NoteVerifier,
     NoteVerifierError,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use policy::{LogPolicy, NotTrusted, PolicyError};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use range::prove_range;
 pub use range::range_root;
 pub use signed::{
     AddSignatureError, MAX_NOTE_BYTES, MAX_SIGNATURES, NoteError, NoteVerifyError, SignError,
     SignedCheckpoint, sign_checkpoint,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use submission::{MAX_SUBMISSION_BYTES, NotAdded, Submission, SubmissionError};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use tiles::{Tile, TileKind, TreeEdge};
 pub use tree::{MerkleTree, chunk_roots};
 pub use verify::{InclusionVerifier, VerifyError, verify_consistency, verify_inclusion};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use witness::WitnessState;

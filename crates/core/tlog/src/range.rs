@@ -6,14 +6,14 @@
 
 use crate::hash::{Hash, node_hash};
 use crate::log::{MAX_PROOF_HASHES, MAX_TREE_SIZE, split_point};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::tiles::subtree_root;
 use crate::verify::VerifyError;
 
 /// Builds the proof for `count` leaves from index `first`, given all of the tree's leaf hashes.
 ///
 /// Returns an empty proof if the range is empty or out of bounds.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[must_use]
 pub fn prove_range(leaves: &[Hash], first: usize, count: usize) -> Vec<Hash> {
     let mut proof = Vec::new();
@@ -26,7 +26,7 @@ pub fn prove_range(leaves: &[Hash], first: usize, count: usize) -> Vec<Hash> {
 
 /// Appends to `proof` the roots of the subtrees of `leaves` that lie entirely outside the range
 /// from `first` to `end`. `position` is the index of the first of `leaves`.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 fn append_outside_roots(
     leaves: &[Hash],
     position: usize,

@@ -5,20 +5,20 @@
 //! Signed objects are sent as their canonical bytes in hexadecimal. The desk cannot alter them, so
 //! signers do not have to trust it.
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod arrivals;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod authorities;
 mod found;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod holds;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod office;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod other_work;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod retractions;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod user_notices;
 
 use bailiwick_envelope::request::Purpose;
@@ -30,13 +30,13 @@ use crate::queue::{QueueEntry, Seat};
 use crate::request::RequestState;
 use crate::schema::{enumerations, shapes};
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use arrivals::{
     ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment,
     AuthorityCard, AuthorityCards, CardSearch, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
     OfArrivalFile, OfArrivalLetter, OfOrderFile, TypedField,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use authorities::{
     AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, OfChange,
     ProposedChange, RegisterPart,
@@ -44,22 +44,22 @@ pub use authorities::{
 pub use found::{
     AskedFound, EnterFound, FoundBy, FoundPeople, MatchedBy, MatchedPeople, PersonFound,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use holds::{HoldDetail, HoldList, HoldPart, HoldSigned, OfHold, PlaceHold};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use office::{
     AskedHoldings, EnteredRequest, LetterKind, LetterPart, LetterText, OfficeDetail, SignerDetail,
     Task, TaskKind, TaskList,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use other_work::{
     AccountList, AuthorityRecord, ErasureReceipts, HoldCase, HoldCases, HoldLink, NamedAccounts,
     OfQuarter, Pending, PendingChange, QuarterReport, RegisterDetail, RegisterRange, ReportFile,
     SignedErasure,
 };
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use retractions::{CorrectionTask, OfRetraction, RetractionCase, RetractionProtection};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use user_notices::{
     CancelExtension, ConfirmNotice, ExtendSecrecy, NoticeCase, NoticeDelivery, NoticeStage,
     NoticeTask, NoticeText, OfUserNotice, SecrecyExtension, UserNotice, UserNotices,

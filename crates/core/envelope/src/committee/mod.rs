@@ -1,7 +1,7 @@
 //! The committees and their keys: key certificates, trust file entries, and the replacement of
 //! approvers.
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod authorisation;
 pub mod certificate;
 pub mod departed_members;
@@ -12,7 +12,7 @@ pub mod key_check;
 pub mod offer;
 pub mod people;
 pub mod reserve;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod residency;
 pub mod resupply;
 pub mod roster;

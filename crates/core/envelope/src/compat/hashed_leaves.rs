@@ -9,29 +9,29 @@
 
 use bailiwick_types::Digest;
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::authorisation::Action;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::declared_loss::LossDeclaration;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::residency::ResidencyEvent;
 use crate::retraction::{RetractionMarker, RetractionPhase};
 use crate::tags::{HashTag, hash};
 use crate::theft::DeclaredTheft;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::theft::TheftDeclaration;
 
 /// The first bytes of a marker's digest. The rest is from the hash of the declared theft.
 const MARKER_PREFIX: &[u8; 12] = b"theft notice";
 /// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was
 /// one.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
 /// The first bytes of the digest of a [`LossDeclaration`], for the same purpose.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 const LOSS_PREFIX: &[u8; 9] = b"lost data";
 
 /// The first bytes of the digest that logs a step of a retraction. Its phase and the start of its
@@ -65,7 +65,7 @@ impl DeclaredTheft {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl ResidencyEvent {
     /// Returns the content of the leaf that logs this event.
     pub fn leaf(&self) -> LeafContent {
@@ -78,7 +78,7 @@ impl ResidencyEvent {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl LossDeclaration {
     /// Returns the content of the leaf that logs this declaration.
     pub fn leaf(&self) -> LeafContent {
@@ -93,13 +93,13 @@ impl LossDeclaration {
 
 impl LeafContent {
     /// Returns whether this is the leaf of a [`LossDeclaration`].
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub(crate) fn is_about_loss(&self) -> bool {
         matches!(self, Self::Enrolment { digest } if digest.0.starts_with(LOSS_PREFIX))
     }
 
     /// Returns whether this is the leaf of a [`ResidencyEvent`].
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub(crate) fn is_about_residency(&self) -> bool {
         matches!(self, Self::Enrolment { digest } if digest.0.starts_with(RESIDENCY_PREFIX))
     }
@@ -126,7 +126,7 @@ impl LeafContent {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl TheftDeclaration {
     /// Returns the content of the leaf that logs this declaration.
     pub fn leaf(&self) -> LeafContent {
@@ -137,7 +137,7 @@ impl TheftDeclaration {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl EndingAcceptance {
     /// Returns the content of the leaf that logs this acceptance.
     pub fn leaf(&self) -> LeafContent {

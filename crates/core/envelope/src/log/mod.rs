@@ -3,7 +3,7 @@
 pub mod change;
 pub mod continuation;
 pub mod coverage;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod event;
 pub mod leaf;
 pub mod report;

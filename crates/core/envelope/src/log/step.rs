@@ -61,7 +61,7 @@ impl CountedStep {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl CountedStep {
     /// Returns the events that belong to a disclosure. They are all that a further part of an order
     /// counts, and they are never taken back.

@@ -22,7 +22,7 @@ use bailiwick_types::{
 
 use crate::details::{AccountPadding, SealedDetails};
 use crate::encoding::Canonical;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::encoding::DecodeError;
 use crate::keys::{IdentityKey, Signature, SignatureError, SigningKey, sign};
 use crate::label::Label;
@@ -30,11 +30,11 @@ use crate::search::{SearchToken, TOKEN_BYTES};
 use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use super::borrowed::{BorrowedBlock, BorrowedRecord};
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub use super::leaf_hasher::LeafHasher;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use super::leaf_hasher::hashed_fields;
 
 /// The number of bytes that sealing adds to a padded plaintext: the random value `rho` and the AEAD
@@ -50,7 +50,7 @@ pub(super) const SHORT_DETAILS: u8 = HAS_TOKEN | 0x40;
 /// The flags of a record whose search token is followed by details with a long account id.
 pub(super) const LONG_DETAILS: u8 = HAS_TOKEN | 0x20;
 /// The size in bytes of the fields that precede the records in an encoded block.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub(super) const BLOCK_HEAD: usize = 32 + 2 + 2 + 32 + 32 + 8 + 64 + 2;
 
 /// The data that follows the ciphertext in a row of the wire form.
@@ -147,7 +147,7 @@ impl SealedRecord {
     ///
     /// # Errors
     /// [`DecodeError`] for an unknown category or too few bytes.
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub fn read_row(rest: &mut &[u8]) -> Result<Self, DecodeError> {
         BorrowedRecord::read_row(rest).map(|record| record.to_sealed())
     }
@@ -156,7 +156,7 @@ impl SealedRecord {
     ///
     /// # Errors
     /// Returns [`DecodeError`] if the row is invalid or has trailing bytes.
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub fn from_row(row: &[u8]) -> Result<Self, DecodeError> {
         BorrowedRecord::from_row(row).map(|record| record.to_sealed())
     }
@@ -246,7 +246,7 @@ canonical_fields!(BatchManifest as "manifest": sid, block, count, root, previous
 canonical_serde!(BatchManifest);
 
 /// A block on its way from an edge to a shard.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SealedBlock {
     /// The manifest.
@@ -259,7 +259,7 @@ pub struct SealedBlock {
     pub records: Vec<SealedRecord>,
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl SealedBlock {
     /// Encodes the block in its wire form.
     pub fn to_wire(&self) -> Vec<u8> {
@@ -350,13 +350,13 @@ impl SealedBlock {
 }
 
 /// Computes the records' Merkle leaves, in order.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub fn block_leaves(place: &BlockPlace, records: &[SealedRecord]) -> Vec<[u8; 32]> {
     LeafHasher::new(place).leaves(records.len(), |index| hashed_fields(&records[index]))
 }
 
 /// Computes the Merkle root over the records' leaves.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub fn block_root(place: &BlockPlace, records: &[SealedRecord]) -> Digest {
     root_of_leaves(&block_leaves(place, records))
 }
@@ -371,7 +371,7 @@ pub fn root_of_leaves(leaves: &[[u8; 32]]) -> Digest {
 }
 
 /// The state of a session that its next block is verified against.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[derive(Clone, Copy, Debug)]
 pub struct BlockContext<'a> {
     /// The session.
@@ -392,14 +392,14 @@ pub struct BlockContext<'a> {
 
 /// A block that has been verified as the next one in its session. Only [`SealedBlock::verify`]
 /// creates this type.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[derive(Clone, Debug)]
 pub struct VerifiedBlock {
     block: SealedBlock,
     place: BlockPlace,
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl VerifiedBlock {
     /// Returns the block.
     pub fn block(&self) -> &SealedBlock {
@@ -413,7 +413,7 @@ impl VerifiedBlock {
 }
 
 /// The reason that a block is rejected. It indicates a faulty edge or a forgery.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BlockError {
     /// The block belongs to another session.

@@ -16,7 +16,7 @@ use bailiwick_types::Category;
 use bailiwick_types::limits::ACCOUNT_BYTES;
 
 use crate::block::SealedRecord;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::record::IpRecord;
 use crate::search::TOKEN_BYTES;
 use crate::tags::{HashTag, hash};
@@ -123,7 +123,7 @@ impl std::fmt::Debug for LoginDetails {
 
 impl LoginDetails {
     /// Takes the details from a login.
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub fn new(login: &IpRecord) -> Self {
         let error_seconds = match login.accuracy_ms {
             ..500 => 0,

@@ -3,26 +3,26 @@
 
 pub mod acknowledgement;
 pub mod block;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod borrowed;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod declared_loss;
 pub mod details;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod ending;
 pub mod header;
 pub mod label;
 pub mod layout;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 mod leaf_hasher;
 pub mod loss;
 pub mod numbers;
 pub mod origin;
 pub mod partition;
 pub mod pseudonym_keys;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod rank;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod record;
 pub mod search;
 pub mod session_state;

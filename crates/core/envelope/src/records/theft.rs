@@ -5,17 +5,17 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use bailiwick_types::ShardId;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
 use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::authorisation::{Action, Authorisation};
 use crate::encoding::Encoder;
 use crate::header::HeaderBody;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::people::TrustedOperator;
 
 /// How long after a declaration an edge may still accept a stolen backend's records.
@@ -128,7 +128,7 @@ impl DeclaredTheft {
 }
 
 /// One operator's declaration of a theft.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TheftDeclaration {
@@ -142,7 +142,7 @@ pub struct TheftDeclaration {
     pub signature: Option<Authorisation>,
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl TheftDeclaration {
     /// Creates a declaration without a signature.
     pub fn new(theft: Theft, by: Name, origin: String) -> Self {
@@ -155,7 +155,7 @@ impl TheftDeclaration {
     }
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 impl Theft {
     /// Returns whether two of `operators` have signed this statement for `shard`. `origin` is that
     /// of any log of the cluster, because only its trust domain counts.

@@ -6,7 +6,7 @@ pub(crate) mod carry_rules;
 pub mod case;
 mod decision_signature;
 pub mod evidence;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod excerpt;
 pub mod found;
 mod involved_certificates;

@@ -12,7 +12,7 @@ use bailiwick_types::{
 use serde::{Deserialize, Serialize};
 
 use crate::encoding::Canonical;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use crate::encoding::Encoder;
 use crate::keys::EncapsulationKey;
 use crate::label::Label;
@@ -161,7 +161,7 @@ impl DisclosureRequest {
 
     /// Encodes the fields up to `entered_by`, which identify the subjects, the authority and the
     /// case. An excerpt hides these fields.
-    #[cfg(any(feature = "full", not(keyholder_build)))]
+    #[cfg(feature = "full")]
     pub(crate) fn encode_particulars(&self, encoder: &mut Encoder) {
         encoder
             .text(self.jurisdiction.as_str())

@@ -9,7 +9,7 @@
 //! every approver that ever held one of those slots. With only n - t + 1 attestations, its records
 //! are unreadable provided that none of those approvers lied.
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 use std::collections::BTreeSet;
 
 use bailiwick_types::{Digest, HoldId, KeyId, Role, Slot, SlotMask, Threshold, Timestamp};
@@ -197,7 +197,7 @@ pub struct ShredStatus {
 /// # Security
 /// A slot counts as attested only when *every* approver that ever held it has attested. An approver
 /// that was removed before the destruction still has its keys.
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub fn shred_status(
     roster: &Roster,
     kid: KeyId,
@@ -242,7 +242,7 @@ pub fn shred_status(
     })
 }
 
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 fn shred_state(roles: &[RoleErasure; 2]) -> ShredState {
     if let Some(intact_role) = roles.iter().find(|role| role.missing.count() == 0) {
         return ShredState::Shredded(intact_role.role);

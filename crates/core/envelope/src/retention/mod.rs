@@ -10,5 +10,5 @@ pub mod index;
 pub mod preservation;
 pub mod proposal;
 pub mod retraction;
-#[cfg(any(feature = "full", not(keyholder_build)))]
+#[cfg(feature = "full")]
 pub mod retraction_review;
