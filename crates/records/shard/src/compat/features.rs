@@ -40,11 +40,11 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(22);
+    pub const NEWEST: Self = Self(23);
 }
 
-// Releases have the versions 7, 13 and 16 to 21, and a released feature never changes its version.
-// Until the next release, give each new feature version 22.
+// Releases have the versions 7, 13 and 16 to 22, and a released feature never changes its version.
+// Until the next release, give each new feature version 23.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
@@ -351,4 +351,7 @@ features! {
     ContinuationsBySuccessors = 22,
     /// An end that is stored only if it concerns a number is also stored for a retracted one.
     EndsOfRetractedNumbers = 22,
+
+    /// A statement that ends an order recalls every request of that order that is not delivered.
+    OrderEndings = 23,
 }

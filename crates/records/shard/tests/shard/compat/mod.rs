@@ -26,9 +26,9 @@ fn released_features_keep_their_versions() {
     assert_eq!(versions.last(), Some(&CommandVersion::NEWEST.0));
     let counts: Vec<usize> = versions.chunk_by(PartialEq::eq).map(<[u16]>::len).collect();
     assert_eq!(
-        counts[..21],
+        counts[..22],
         [
-            1, 1, 9, 2, 3, 5, 1, 12, 6, 4, 1, 1, 2, 5, 12, 6, 17, 8, 4, 5, 8
+            1, 1, 9, 2, 3, 5, 1, 12, 6, 4, 1, 1, 2, 5, 12, 6, 17, 8, 4, 5, 8, 9
         ]
     );
 }
