@@ -30,7 +30,7 @@ use bailiwick_benches::world::apply;
 use bailiwick_client::now;
 use bailiwick_client::sealing::{Sealed, Sealing};
 use bailiwick_storage::{Disk, OsDisk, RecordStoreOptions};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::RequestId;
 use criterion::measurement::WallTime;
 use criterion::{BenchmarkGroup, Criterion, SamplingMode, Throughput};
@@ -240,7 +240,7 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
     };
 
     // Check that the query succeeds. Otherwise the benchmark would measure nothing.
-    let call = member.call(Some(shard()), Operation::CompareReplica, &query);
+    let call = member.call(Some(shard()), Procedure::CompareReplica, &query);
     let _: OwnReplica = runtime.block_on(call)?;
     let client = cluster.as_edge()?;
     let identity = cluster.sealing_identity()?;
@@ -259,7 +259,7 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
             runtime.spawn(async move {
                 loop {
                     let _: Result<OwnReplica, _> = member
-                        .call(Some(shard()), Operation::CompareReplica, &query)
+                        .call(Some(shard()), Procedure::CompareReplica, &query)
                         .await;
                 }
             })

@@ -33,7 +33,7 @@ use bailiwick_devcluster::ports::Ports;
 use bailiwick_devcluster::supervise::Fleet;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_tests::schedule::assigned;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, Jurisdiction};
 
 /// The number of jurisdictions that are created concurrently.
@@ -355,7 +355,7 @@ async fn append(lanes: &mut [Lane], blocks: usize, size: usize) -> anyhow::Resul
         tokio::spawn(async move {
             for block in blocks {
                 let shard = Some(block.shard);
-                let stored: BlockStored = edge.call(shard, Operation::AppendBlock, &block).await?;
+                let stored: BlockStored = edge.call(shard, Procedure::AppendBlock, &block).await?;
                 ensure!(stored.duplicates.is_empty(), "records were stored before");
             }
             Ok(())

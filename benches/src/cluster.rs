@@ -28,7 +28,7 @@ use bailiwick_devcluster::supervise::Fleet;
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_tests::{files, rewrite};
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
-use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_transport::{Procedure, TlsIdentity};
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
 use bailiwick_types::{Jurisdiction, ShardId};
 use tempfile::TempDir;
@@ -317,7 +317,7 @@ impl Lanes {
             };
 
             let _: Accepted = cluster
-                .call(Some(shard()), Operation::OpenSession, &message)
+                .call(Some(shard()), Procedure::OpenSession, &message)
                 .await?;
             wait_until_confirmed(cluster, &sealer).await?;
             sealers.push(sealer);
@@ -360,7 +360,7 @@ impl Lanes {
             tokio::spawn(async move {
                 for block in blocks {
                     let stored: BlockStored = cluster
-                        .call(Some(shard()), Operation::AppendBlock, &block)
+                        .call(Some(shard()), Procedure::AppendBlock, &block)
                         .await?;
                     ensure!(stored.duplicates.is_empty(), "records were stored before");
                 }
@@ -385,7 +385,7 @@ async fn wait_until_confirmed(cluster: &Cluster, sealer: &Sealer) -> anyhow::Res
         wait_ms: 20_000,
     };
     let state: SessionState = cluster
-        .call_waiting(Some(shard()), Operation::SessionStatus, &message, wait)
+        .call_waiting(Some(shard()), Procedure::SessionStatus, &message, wait)
         .await?;
     ensure!(state == SessionState::Confirmed, "the session is {state:?}");
     Ok(())

@@ -19,7 +19,7 @@ use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_release_checks::{DraftKeys, JurisdictionTrust, MemberKeys, TrustFile};
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
 use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 
@@ -138,7 +138,7 @@ impl Committee {
             let offer = keys.offer(draft, &trust, &fresh)?;
             let message = OfferKeys { shard, offer };
             let _: Accepted = reach
-                .call(Some(shard), Operation::OfferKeys, &message)
+                .call(Some(shard), Procedure::OfferKeys, &message)
                 .await?;
             drawn.push(fresh);
         }
@@ -156,7 +156,7 @@ impl Committee {
                 signature: keys.sign_certificate(&body, &trust, fresh)?,
             };
             let _: Accepted = reach
-                .call(Some(shard), Operation::SignCertificate, &message)
+                .call(Some(shard), Procedure::SignCertificate, &message)
                 .await?;
         }
 
@@ -207,7 +207,7 @@ impl Committee {
         };
         let _: Accepted = self
             .edge
-            .call(Some(shard), Operation::OpenSession, &message)
+            .call(Some(shard), Procedure::OpenSession, &message)
             .await?;
 
         let body = certificate.body();
@@ -220,7 +220,7 @@ impl Committee {
                 acknowledgement: keys.acknowledge(&header, certificate, &certified.trust)?,
             };
             let _: Accepted = reach
-                .call(Some(shard), Operation::AcknowledgeSession, &message)
+                .call(Some(shard), Procedure::AcknowledgeSession, &message)
                 .await?;
         }
 

@@ -60,7 +60,7 @@ use bailiwick_envelope::order::{OrderDocument, SealedDocument};
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::pseudonym;
-use bailiwick_transport::{Operation, TlsFiles, TlsIdentity};
+use bailiwick_transport::{Procedure, TlsFiles, TlsIdentity};
 use bailiwick_types::time::MICROS_PER_MINUTE;
 use bailiwick_types::{
     Digest, PeerRole, RequestId, ShardId, SubjectPseudonym, Threshold, Timestamp,
@@ -656,7 +656,7 @@ pub async fn ciphertexts(
     };
 
     let read: Ciphertexts = reach
-        .call(Some(shard), Operation::ReadCiphertext, &message)
+        .call(Some(shard), Procedure::ReadCiphertext, &message)
         .await?;
     Ok(read.records.len())
 }

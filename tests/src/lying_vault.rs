@@ -21,7 +21,7 @@ use bailiwick_envelope::{SigningKey, sha256};
 use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_tlog::{Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Procedure, Refusal, Server,
     ServerHandle, ServerOptions, StreamReceiver, StreamSender, TlsIdentity,
 };
 use bailiwick_types::{Identity, Name, RejectionCode, Role, ShardId, codec};
@@ -36,7 +36,7 @@ use crate::{Running, failed};
 const HOPS: usize = 6;
 
 /// A function that alters a response, given the operation and the real leader's response.
-pub type Lie = Arc<dyn Fn(Operation, Bytes) -> Bytes + Send + Sync>;
+pub type Lie = Arc<dyn Fn(Procedure, Bytes) -> Bytes + Send + Sync>;
 
 /// A way in which a lying voter falsifies the audit log for the approvers that follow it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -238,8 +238,8 @@ impl Voter {
     }
 
     /// Returns a forged refusal, if the current trick calls for one.
-    fn refuses(&self, operation: Operation) -> Option<Refusal> {
-        if operation != Operation::PutPartial || !self.tricks.plays(Trick::NoPartial) {
+    fn refuses(&self, operation: Procedure) -> Option<Refusal> {
+        if operation != Procedure::PutPartial || !self.tricks.plays(Trick::NoPartial) {
             return None;
         }
         let refusal = bailiwick_api::Refusal::Rejected {
@@ -250,8 +250,8 @@ impl Voter {
     }
 
     /// Returns a forged response, if the current trick calls for one.
-    fn invented(&self, operation: Operation, payload: &Bytes) -> Option<Bytes> {
-        let asked = (operation == Operation::AppendRelease).then_some(payload)?;
+    fn invented(&self, operation: Procedure, payload: &Bytes) -> Option<Bytes> {
+        let asked = (operation == Procedure::AppendRelease).then_some(payload)?;
         let asked: AppendRelease = codec::decode(asked).ok()?;
         let releases = matches!(asked.answer, MemberAnswer::Release(_));
         let answer = MemberAnswered {
@@ -468,7 +468,7 @@ impl Relay {
     async fn pass_on(
         &self,
         peer: &Identity,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         deadline: Instant,
     ) -> Result<Bytes, Refusal> {
@@ -487,7 +487,7 @@ impl Relay {
                 .saturating_duration_since(Instant::now())
                 .max(Duration::from_millis(1));
             match connection.call(operation, payload.clone(), left).await {
-                Ok(reply) if operation == Operation::Directory => {
+                Ok(reply) if operation == Procedure::Directory => {
                     return Ok(self.own_directory(&reply));
                 }
                 Ok(reply) => return Ok((self.lie)(operation, reply)),
@@ -524,7 +524,7 @@ impl Relay {
     async fn relay(
         &self,
         peer: &Identity,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         mut sender: StreamSender,
         mut receiver: StreamReceiver,
@@ -585,7 +585,7 @@ impl Handler for Relay {
     fn call(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
@@ -595,7 +595,7 @@ impl Handler for Relay {
     fn stream(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,

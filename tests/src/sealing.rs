@@ -17,7 +17,7 @@ use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
 use bailiwick_types::{ShardId, Timestamp};
 
@@ -87,7 +87,7 @@ impl ActingEdge {
         let message = OpenSession { shard, header };
         let _: Accepted = self
             .reach
-            .call(Some(shard), Operation::OpenSession, &message)
+            .call(Some(shard), Procedure::OpenSession, &message)
             .await?;
 
         let message = ReadSession {
@@ -99,7 +99,7 @@ impl ActingEdge {
             .reach
             .call_waiting(
                 Some(shard),
-                Operation::SessionStatus,
+                Procedure::SessionStatus,
                 &message,
                 CONFIRM_TIMEOUT,
             )
@@ -120,7 +120,7 @@ impl ActingEdge {
     pub async fn append(&self, block: &AppendBlock) -> anyhow::Result<()> {
         let stored: BlockStored = self
             .reach
-            .call(Some(block.shard), Operation::AppendBlock, block)
+            .call(Some(block.shard), Procedure::AppendBlock, block)
             .await?;
         ensure!(stored.duplicates.is_empty(), "records were stored before");
         Ok(())

@@ -21,7 +21,7 @@ use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_tests::importing::Import;
 use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{PATIENCE, Running, Size, eventually, failed, inside, ip, window};
-use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Operation};
+use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Procedure};
 use bailiwick_types::{Minute, RequestId, RequestState, ShardId, SubjectPseudonym, codec};
 
 static CLUSTER: Shared = Shared::prepared(Size::France, |_| Ok(()));
@@ -204,7 +204,7 @@ async fn kill_any_process_during_an_import_and_it_resumes() -> anyhow::Result<()
 /// to answer as the leader.
 async fn ask<Question: serde::Serialize, Answer: serde::de::DeserializeOwned>(
     node: &Connection,
-    operation: Operation,
+    operation: Procedure,
     question: &Question,
 ) -> anyhow::Result<Option<Answer>> {
     let payload = codec::encode(question)?.into();
@@ -266,9 +266,9 @@ impl Questions {
             limit: 100,
         };
         let (view, page, labels) = tokio::join!(
-            ask::<_, RequestView>(&self.node, Operation::ReadRequest, &read_request),
-            ask::<_, LogPage>(&self.node, Operation::ReadLog, &read_log),
-            ask::<_, LabelList>(&self.node, Operation::ListLabels, &list),
+            ask::<_, RequestView>(&self.node, Procedure::ReadRequest, &read_request),
+            ask::<_, LogPage>(&self.node, Procedure::ReadLog, &read_log),
+            ask::<_, LabelList>(&self.node, Procedure::ListLabels, &list),
         );
 
         let recall = |page: LogPage| {

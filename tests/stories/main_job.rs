@@ -27,7 +27,7 @@ use bailiwick_tests::shared::Shared;
 use bailiwick_tests::{
     PATIENCE, Pause, Running, Size, eventually, failed, inside, ip, phone, window,
 };
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, PeerRole, RequestId, RequestState, Role, ShardId, Slot};
 
 mod access;
@@ -450,7 +450,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
     let reach = cluster.as_peer(cluster.tls(who)?);
     let shard = ShardId::home(home());
     let read = ReadOrder { shard, request: id };
-    let order: OrderForMember = reach.call(Some(shard), Operation::ReadOrder, &read).await?;
+    let order: OrderForMember = reach.call(Some(shard), Procedure::ReadOrder, &read).await?;
     let key = bailiwick_daemon::files::read_signing_key(&cluster.stage.layout.key(who))?;
 
     let unsigned = Assessment {
@@ -471,7 +471,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
         assessment: Assessment::sign(unsigned, &key),
         turn: order.turn,
     };
-    Ok(reach.call(Some(shard), Operation::Assess, &message).await?)
+    Ok(reach.call(Some(shard), Procedure::Assess, &message).await?)
 }
 
 /// A request with an order's ticket must be assessed by the approvers before reviewers can decide.

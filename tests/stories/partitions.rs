@@ -26,7 +26,7 @@ use bailiwick_tests::{
     ip, partitioned_cluster, phone, window,
 };
 use bailiwick_threshold::pseudonym;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, Minute, Role, ShardId, codec};
 
 const COUNT: u16 = 3;
@@ -282,7 +282,7 @@ async fn a_vault_that_shows_an_unlogged_block_is_refused(
 
     let telling = told.clone();
     let lie = move |operation, reply: bytes::Bytes| {
-        if operation != Operation::ReadPart || !lying.load(Ordering::Relaxed) {
+        if operation != Procedure::ReadPart || !lying.load(Ordering::Relaxed) {
             return reply;
         }
 

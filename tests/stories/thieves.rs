@@ -14,7 +14,7 @@ use bailiwick_devcluster::layout::{INTAKE, JURISDICTIONS, OPERATOR, VAULTS, appr
 use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_tests::thieves::{Keys, Loot, StolenShard, private_keys, steal};
 use bailiwick_tests::{Running, cluster, failed, inside, ip, phone, window};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, RequestId, Role, ShardId};
 
 /// The account, residence and value of each stored record.
@@ -61,7 +61,7 @@ async fn operator_reads_no_ciphertext(cluster: &Running) -> anyhow::Result<()> {
         limit: 10,
     };
     let denied: Result<Ciphertexts, _> = operator
-        .call(Some(shard), Operation::ReadCiphertext, &message)
+        .call(Some(shard), Procedure::ReadCiphertext, &message)
         .await;
     ensure!(
         matches!(denied, Err(CallFailure::NotAuthorised(_))),

@@ -21,7 +21,7 @@ use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
 use bailiwick_tests::lying_vault::LyingVault;
 use bailiwick_tests::{NOTHING, PATIENCE, cluster_at, eventually, failed};
 use bailiwick_threshold::DecapsulationKey;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{
     CommandKey, Digest, Jurisdiction, Name, PeerRole, Role, ShardId, Slot, Threshold, Timestamp,
     codec,
@@ -199,7 +199,7 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
         let lie = move |operation, reply: bytes::Bytes| {
             let forge = forged.lock().expect("nothing panics here").clone();
             match (operation, forge) {
-                (Operation::ReadCertificate, Some(forge)) => {
+                (Procedure::ReadCertificate, Some(forge)) => {
                     let mut read: Certificates = codec::decode(&reply).expect("a vault's answer");
                     read.valid.iter_mut().for_each(|found| forge(found));
                     codec::encode(&read).expect("encodes").into()
@@ -332,7 +332,7 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
         let draft = operator.call_for_keys(rogue.clone()).await?;
         let offer = stranger_offer(draft, &rogue, &identity);
         let _: Accepted = stranger
-            .call(Some(shard), Operation::OfferKeys, &offer)
+            .call(Some(shard), Procedure::OfferKeys, &offer)
             .await?;
 
         let body = eventually("the rogue certificate's body", PATIENCE, || async {
@@ -358,7 +358,7 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
             signature,
         };
         let _: Accepted = stranger
-            .call(Some(shard), Operation::SignCertificate, &signing)
+            .call(Some(shard), Procedure::SignCertificate, &signing)
             .await?;
 
         // Control: a later call for the real committee yields a certificate promptly.

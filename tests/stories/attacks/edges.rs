@@ -21,7 +21,7 @@ use bailiwick_envelope::session_state::SessionState;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, PeerRole, RecordId, ShardId};
 
 use super::story;
@@ -62,7 +62,7 @@ async fn session(
 
 async fn open(reach: &Cluster, message: &OpenSession) -> Result<Accepted, CallFailure> {
     reach
-        .call(Some(message.shard), Operation::OpenSession, message)
+        .call(Some(message.shard), Procedure::OpenSession, message)
         .await
 }
 
@@ -204,7 +204,7 @@ async fn an_edge_cannot_write_under_another_edges_id_end_to_end() -> anyhow::Res
             let state: SessionState = owner
                 .call_waiting(
                     Some(shard),
-                    Operation::SessionStatus,
+                    Procedure::SessionStatus,
                     &read,
                     Duration::from_secs(2),
                 )
@@ -236,7 +236,7 @@ async fn an_edge_cannot_write_under_another_edges_id_end_to_end() -> anyhow::Res
         let append = |reach: Cluster| {
             let block = &block;
             async move {
-                reach.call(Some(shard), Operation::AppendBlock, block).await
+                reach.call(Some(shard), Procedure::AppendBlock, block).await
                     as Result<BlockStored, CallFailure>
             }
         };

@@ -7,7 +7,7 @@ use anyhow::ensure;
 use bailiwick_api::session::Certificates;
 use bailiwick_tests::lying_vault::LyingVault;
 use bailiwick_tests::{NOTHING, PATIENCE, eventually, failed, rewrite};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::codec;
 
 use super::story;
@@ -21,7 +21,7 @@ async fn an_edge_sends_nothing_to_a_false_leader_abroad() -> anyhow::Result<()> 
         let asked = Arc::new(Mutex::new(BTreeSet::new()));
         let noted = asked.clone();
         let listen = move |operation, reply: bytes::Bytes| {
-            if operation == Operation::ReadCertificate {
+            if operation == Procedure::ReadCertificate {
                 let read: Certificates = codec::decode(&reply).expect("a vault's answer");
                 let codes = read
                     .valid

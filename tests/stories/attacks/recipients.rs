@@ -22,7 +22,7 @@ use bailiwick_tests::{
     NOTHING, PATIENCE, Running, ciphertexts, eventually, failed, inside, ip, window,
 };
 use bailiwick_threshold::{DecapsulationKey, open_partial};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{PeerRole, RequestId, Role, ShardId, codec};
 
 use super::{BOTH_QUORUMS, story};
@@ -38,7 +38,7 @@ async fn spool(reach: &Cluster, request: RequestId) -> Result<Vec<SealedPartial>
         wait_ms,
     };
     let read: Partials = reach
-        .call(Some(shard), Operation::ReadPartials, &message)
+        .call(Some(shard), Procedure::ReadPartials, &message)
         .await?;
     Ok(read.partials)
 }
@@ -164,7 +164,7 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
         let attacker_key = attacker.1;
 
         let lie = move |operation, reply: bytes::Bytes| {
-            if operation != Operation::ReadOrder || !lying.load(Ordering::Relaxed) {
+            if operation != Procedure::ReadOrder || !lying.load(Ordering::Relaxed) {
                 return reply;
             }
             let mut order: OrderForMember = codec::decode(&reply).expect("a vault's answer");

@@ -8,7 +8,7 @@ use bailiwick_api::edge::{PutRecords, RecordStatus};
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
 use bailiwick_tests::{PATIENCE, inside, ip, window};
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError, TlsIdentity,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Procedure, StreamError, TlsIdentity,
     allowed,
 };
 use bailiwick_types::PeerRole;
@@ -32,7 +32,7 @@ const CALLERS: [&str; 11] = [
 ];
 
 /// Calls an operation with an empty message, and returns how the vault answers.
-async fn call(connection: &Connection, operation: Operation) -> Result<(), CallError> {
+async fn call(connection: &Connection, operation: Procedure) -> Result<(), CallError> {
     connection
         .call(operation, Bytes::new(), PATIENCE)
         .await
@@ -41,7 +41,7 @@ async fn call(connection: &Connection, operation: Operation) -> Result<(), CallE
 
 /// Opens an operation as a stream, and returns the refusal. Every handler refuses the empty header,
 /// so even a permitted stream fails.
-async fn stream(connection: &Connection, operation: Operation) -> anyhow::Result<CallError> {
+async fn stream(connection: &Connection, operation: Procedure) -> anyhow::Result<CallError> {
     let (_sender, mut receiver) = connection.open(operation, Bytes::new()).await?;
     match tokio::time::timeout(PATIENCE, receiver.recv()).await? {
         Err(StreamError::Refused(error)) => Ok(error),
@@ -50,7 +50,7 @@ async fn stream(connection: &Connection, operation: Operation) -> anyhow::Result
 }
 
 async fn check(who: &str, role: PeerRole, vault: &Connection) -> anyhow::Result<()> {
-    for operation in Operation::ALL {
+    for operation in Procedure::ALL {
         let answer = call(vault, *operation).await;
         let denied = answer == Err(CallError::NotAuthorised);
         if operation.served_by() != PeerRole::Vault {

@@ -16,7 +16,7 @@ use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_tests::{
     PATIENCE, Running, cluster, eventually, failed, french_cluster, inside, ip, window,
 };
-use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Operation};
+use bailiwick_transport::{CallError, ConnectOptions, Connection, ExpectedPeer, Procedure};
 use bailiwick_types::{PeerRole, RequestId, Role, ShardId, Slot, codec};
 use futures::{StreamExt as _, TryStreamExt as _};
 
@@ -96,7 +96,7 @@ async fn partials(
         wait_ms,
     };
     let payload = codec::encode(&read)?.into();
-    let asked = node.call(Operation::ReadPartials, payload, Duration::from_secs(40));
+    let asked = node.call(Procedure::ReadPartials, payload, Duration::from_secs(40));
 
     match asked.await {
         Ok(answer) => Ok(Some(codec::decode(&answer)?)),

@@ -18,7 +18,7 @@ use bailiwick_tests::joiner::{copy_folder, operated, refused};
 use bailiwick_tests::lying_vault::LyingVault;
 use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed, inside, ip, window};
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Procedure, StreamError,
 };
 use bailiwick_types::{GroupId, NodeId, SessionId, ShardId, codec};
 
@@ -51,7 +51,7 @@ async fn send_group(cluster: &Running, from: &str, to: usize) -> anyhow::Result<
     let node = Connection::connect(&address, &tls, ExpectedPeer::vault(), options).await?;
     let target = (GroupId(1), GroupKind::Shard(ShardId::home(home())));
     let header = codec::encode(&target)?.into();
-    let (_sender, mut receiver) = node.open(Operation::RaftAppend, header).await?;
+    let (_sender, mut receiver) = node.open(Procedure::RaftAppend, header).await?;
     match receiver.recv().await {
         Err(StreamError::Refused(CallError::Refused { code, .. })) => Ok(code),
         other => anyhow::bail!("not refused: {other:?}"),
@@ -115,7 +115,7 @@ async fn only_a_listed_voter_confirms_a_freeze(cluster: &Running) -> anyhow::Res
 
 async fn a_false_leaders_error_does_not_end_a_freeze(cluster: &Running) -> anyhow::Result<()> {
     let garble = |operation, reply: bytes::Bytes| match operation {
-        Operation::Freeze => bytes::Bytes::from_static(b"malformed"),
+        Procedure::Freeze => bytes::Bytes::from_static(b"malformed"),
         _ => reply,
     };
     let liar = LyingVault::start(cluster, &[OPERATOR], Arc::new(garble)).await?;

@@ -14,7 +14,7 @@ use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody};
 use bailiwick_tests::joiner::{done_as, operate, operated, refused};
 use bailiwick_tests::{Running, cluster, eventually, files, rewrite, set_roster_regions};
 use bailiwick_topology::ClusterView;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
 use bailiwick_vault::calls::CHANGE_RESIDENCY;
 
@@ -170,7 +170,7 @@ async fn scheduled_snapshot(cluster: &mut Running, program: &str) -> anyhow::Res
 /// Checks that an operator can neither skip the groups, nor consent without a signing key.
 async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<()> {
     let reach = cluster.as_peer(cluster.tls(OPERATOR)?);
-    let view: ClusterView = reach.call(None, Operation::ReadDirectory, &()).await?;
+    let view: ClusterView = reach.call(None, Procedure::ReadDirectory, &()).await?;
     let jurisdiction = home();
     let expected = view.jurisdiction(home()).context("it is listed")?.version;
     let abroad = vec!["us".parse()?];
@@ -191,7 +191,7 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
     ] {
         let message = (CommandKey([2; 16]), body);
         let sent: Result<Accepted, _> =
-            reach.call(None, Operation::ChangeDirectory, &message).await;
+            reach.call(None, Procedure::ChangeDirectory, &message).await;
         let refused = sent.err().context("changed without the groups")?;
         ensure!(refused.code() == Some("change-two-persons"), "{refused}");
     }
@@ -213,7 +213,7 @@ async fn an_earlier_program_adds_replicas(cluster: &Running) -> anyhow::Result<(
     let reach = cluster.as_peer(cluster.tls(OPERATOR)?);
     let jurisdiction: Jurisdiction = "DE".parse()?;
     let expected = eventually("the new region", RETURN * 2, || async {
-        let view: ClusterView = reach.call(None, Operation::ReadDirectory, &()).await?;
+        let view: ClusterView = reach.call(None, Procedure::ReadDirectory, &()).await?;
         let entry = view.jurisdiction(jurisdiction).context("it is listed")?;
         Ok((entry.allowed_regions.len() == 2).then_some(entry.version))
     })
@@ -231,7 +231,7 @@ async fn an_earlier_program_adds_replicas(cluster: &Running) -> anyhow::Result<(
         DirectoryCommandBody::ChangeJurisdiction(change),
     );
     let Accepted = reach
-        .call(None, Operation::ChangeDirectory, &message)
+        .call(None, Procedure::ChangeDirectory, &message)
         .await?;
 
     Ok(())
@@ -353,13 +353,13 @@ async fn needs_its_signing_key(cluster: &Running) -> anyhow::Result<()> {
 /// Checks that a caller cannot skip the consent by changing the directory itself.
 async fn the_directory_refuses(cluster: &Running) -> anyhow::Result<()> {
     let reach = cluster.as_peer(cluster.tls(OPERATOR)?);
-    let view: ClusterView = reach.call(None, Operation::ReadDirectory, &()).await?;
+    let view: ClusterView = reach.call(None, Procedure::ReadDirectory, &()).await?;
     let body = DirectoryCommandBody::DeleteJurisdiction {
         jurisdiction: home(),
         expected: view.jurisdiction(home()).context("it is listed")?.version,
     };
     let message = (CommandKey([1; 16]), body);
-    let deleted: Result<Accepted, _> = reach.call(None, Operation::ChangeDirectory, &message).await;
+    let deleted: Result<Accepted, _> = reach.call(None, Procedure::ChangeDirectory, &message).await;
     let refused = deleted.err().context("deleted without consent")?;
     ensure!(refused.code() == Some("deletion-refused"), "{refused}");
     Ok(())

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Procedure, Refusal, Server,
     ServerOptions, StreamReceiver, StreamSender, TlsFiles, TlsIdentity,
 };
 use bailiwick_types::{Identity, PeerRole};
@@ -95,7 +95,7 @@ impl Handler for PermissiveHandler {
     fn call(
         &self,
         _: Arc<Identity>,
-        _: Operation,
+        _: Procedure,
         _: Bytes,
         _: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
@@ -105,7 +105,7 @@ impl Handler for PermissiveHandler {
     fn stream(
         &self,
         _: Arc<Identity>,
-        _: Operation,
+        _: Procedure,
         _: Bytes,
         _: StreamSender,
         _: StreamReceiver,
@@ -150,14 +150,14 @@ async fn certificates_of_the_script_are_identities_of_the_product() -> anyhow::R
     };
     let edge = connect(authorities.load("edge-1")?, ExpectedPeer::vault()).await?;
     let done = edge
-        .call(Operation::OpenSession, Bytes::new(), SOON)
+        .call(Procedure::OpenSession, Bytes::new(), SOON)
         .await?;
     ensure!(done == Bytes::from_static(b"done"), "an edge may");
 
     for id in ["edge-1", "workflow-1", "legal-1"] {
         let voted = connect(authorities.load(id)?, ExpectedPeer::vault())
             .await?
-            .call(Operation::RaftVote, Bytes::new(), SOON)
+            .call(Procedure::RaftVote, Bytes::new(), SOON)
             .await;
         ensure!(
             matches!(voted, Err(CallError::NotAuthorised)),

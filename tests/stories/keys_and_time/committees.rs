@@ -25,7 +25,7 @@ use bailiwick_tests::{Size, blank_cluster_of, eventually, failed};
 use bailiwick_threshold::{
     OpeningError, SelectedRecord, VerifiedPartial, open_partial, open_records,
 };
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{RequestId, RequestState, Role, ShardId, SlotMask, Threshold};
 
 use super::inflow::Inflow;
@@ -128,7 +128,7 @@ impl Delivery {
         };
         let sealed = eventually("the values of all members", ENDS, || async {
             let read: Partials = desk
-                .call(Some(shard), Operation::ReadPartials, &message)
+                .call(Some(shard), Procedure::ReadPartials, &message)
                 .await?;
             let is_all = read.partials.len() == usize::from(2 * MEMBERS);
             Ok(is_all.then_some(read.partials))
@@ -159,7 +159,7 @@ impl Delivery {
             limit,
         };
         let read: Ciphertexts = desk
-            .call(Some(shard), Operation::ReadCiphertext, &message)
+            .call(Some(shard), Procedure::ReadCiphertext, &message)
             .await?;
         let (_, kid) = *read.periods.first().context("a key period")?;
         let records = read.records.into_iter().map(|record| SelectedRecord {

@@ -19,7 +19,7 @@ use bailiwick_envelope::{Canonical, Signature};
 use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_tests::socket::call_as;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, files, rewrite};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, RequestId, RequestState, Role, ShardId, Slot};
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
@@ -194,7 +194,7 @@ pub(crate) async fn taken_back(cluster: &Running) -> anyhow::Result<()> {
         shard,
         approval: approval.clone(),
     };
-    let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
+    let _: RequestView = reach.call(Some(shard), Procedure::Decide, &message).await?;
     cluster.approve(id, &BOTH_QUORUMS[1..]).await?;
     release_early(cluster, &view).await?;
 
@@ -242,7 +242,7 @@ async fn release_early(cluster: &Running, view: &RequestView) -> anyhow::Result<
     };
     let log = async |by: &str| -> anyhow::Result<Result<MemberAnswered, CallFailure>> {
         let reach = cluster.as_peer(cluster.tls(by)?);
-        let operation = Operation::AppendRelease;
+        let operation = Procedure::AppendRelease;
         Ok(reach.call(Some(shard), operation, &message).await)
     };
     let refused = log("legal-1")

@@ -6,7 +6,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::blocks::{AppendBlocks, BlockResult, SharedReply, TaggedBlock};
 use bailiwick_devcluster::layout::EDGE;
 use bailiwick_tests::Running;
-use bailiwick_transport::{ConnectOptions, Connection, ExpectedPeer, Operation};
+use bailiwick_transport::{ConnectOptions, Connection, ExpectedPeer, Procedure};
 use bailiwick_types::{ShardId, codec};
 use serde_json::{Value, json};
 
@@ -88,7 +88,7 @@ pub(super) async fn groups_share_a_message(cluster: &Running) -> anyhow::Result<
     for address in cluster.vaults().into_iter().take(3) {
         let options = ConnectOptions::default();
         let vault = Connection::connect(&address, &tls, ExpectedPeer::vault(), options).await?;
-        let opened = vault.open(Operation::AppendRecords, header.clone().into());
+        let opened = vault.open(Procedure::AppendRecords, header.clone().into());
         let (mut sender, mut receiver) = opened.await?;
 
         // The vault may already have ended the stream.

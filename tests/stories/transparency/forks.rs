@@ -11,7 +11,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::lying_vault::{LyingVault, Tricks, attend_only, releases_of};
 use bailiwick_tests::{NOTHING, PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_tlog::{Checkpoint, Hash, SignedCheckpoint, leaf_hash};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Role, ShardId};
 
 use super::{BOTH_QUORUMS, story};
@@ -41,7 +41,7 @@ async fn cosigned_hashes(cluster: &Running) -> anyhow::Result<Vec<Hash>> {
         let from = hashes.len() as u64;
         let limit = 1000;
         let read = ReadLog { shard, from, limit };
-        let page: LogPage = auditor.call(Some(shard), Operation::ReadLog, &read).await?;
+        let page: LogPage = auditor.call(Some(shard), Procedure::ReadLog, &read).await?;
         if page.leaves.is_empty() {
             return Ok(hashes);
         }

@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 use bailiwick_api::evidence::OwnReplica;
 use bailiwick_tests::lying_vault::{LyingVault, Trick, Tricks, releases_of};
 use bailiwick_tests::{PATIENCE, Running, eventually, inside, ip, window};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{RequestId, Role, codec};
 
 use super::{BOTH_QUORUMS, story};
@@ -131,7 +131,7 @@ async fn a_record_that_one_voter_leaves_out_stops_the_release() -> anyhow::Resul
         let lies = Arc::new(AtomicBool::new(true));
         let lying = lies.clone();
         let lie = move |operation, reply: bytes::Bytes| {
-            if operation != Operation::CompareReplica || !lying.load(Ordering::Relaxed) {
+            if operation != Procedure::CompareReplica || !lying.load(Ordering::Relaxed) {
                 return reply;
             }
 

@@ -13,7 +13,7 @@ use bailiwick_devcluster::layout::{INTAKE, RECIPIENT};
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, failed, ip, phone};
 use bailiwick_threshold::{Identifier, PseudonymKey, pseudonym};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{RequestState, ShardId, Timestamp};
 use serde_json::{Value, json};
 
@@ -251,7 +251,7 @@ async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyho
     let shard = ShardId::home(jurisdiction);
 
     // The message has the number of known partials, and the milliseconds to wait for more.
-    let operation = Operation::ReadPartials;
+    let operation = Procedure::ReadPartials;
     let message = (shard, request, 0_u32, 1_000_u32);
     ensure!(operation.code() == 0x0703);
 

@@ -17,7 +17,7 @@ use bailiwick_envelope::approval::{Approval, Decision};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, eventually, failed};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use serde_json::Value;
 
@@ -243,7 +243,7 @@ impl<'a> Case<'a> {
         let shard = ShardId::home(code_of);
         let approval = Approval::by_passkey(statement, assertion);
         let message = Decide { shard, approval };
-        let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
+        let _: RequestView = reach.call(Some(shard), Procedure::Decide, &message).await?;
         Ok(())
     }
 

@@ -114,7 +114,7 @@ enumerations! {
     DeletionStatus as "DeletionStatus": DeletionStatus::ALL;
 }
 
-/// The arguments of `Operation::DeleteAccount`, by which an edge reports that a user has deleted
+/// The arguments of `Procedure::DeleteAccount`, by which an edge reports that a user has deleted
 /// their account. The reply is the optional [`Timestamp`] until which the policy keeps records.
 ///
 /// Vaults answer `NotFound` until all of them are upgraded.
@@ -218,7 +218,7 @@ impl AccountDeletions {
     }
 }
 
-/// The arguments of `Operation::ReadKeptByPolicy`. For up to 1,024 released records, it asks
+/// The arguments of `Procedure::ReadKeptByPolicy`. For up to 1,024 released records, it asks
 /// whether each would still be stored if no hold or request protected it from deletion. The reply
 /// has one `bool` for each record.
 ///

@@ -1,4 +1,4 @@
-//! The messages of `Operation::Attend`, the stream from which an approver learns of work. The
+//! The messages of `Procedure::Attend`, the stream from which an approver learns of work. The
 //! approver connects to the home group's leader, which then sends it events. The events only
 //! announce work. The approver bases its decisions on data that it has verified itself.
 //!
@@ -102,7 +102,7 @@ pub enum Answer {
     },
 }
 
-/// The arguments of `Operation::NameVoters`, by which an approver reports the vaults whose
+/// The arguments of `Procedure::NameVoters`, by which an approver reports the vaults whose
 /// checkpoints its trust file accepts. The group uses this only to choose a leader. It does not
 /// replace the approver's own checks.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -118,7 +118,7 @@ pub struct NameVoters {
 }
 
 /// A voter that may not lead, because too few approvers accept its checkpoints.
-/// `Operation::ReadFollowers`, which takes no arguments, lists these for the groups that a node
+/// `Procedure::ReadFollowers`, which takes no arguments, lists these for the groups that a node
 /// leads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unfollowed {

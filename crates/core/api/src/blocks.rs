@@ -2,7 +2,7 @@
 //!
 //! One [`AppendBlocks`] has an edge's blocks for one group, and becomes one Raft entry. The calls
 //! for several groups of one vault can share a message, which opens a stream of
-//! `Operation::AppendRecords`:
+//! `Procedure::AppendRecords`:
 //!
 //! ```text
 //! header   a list of encoded AppendBlocks, at most SHARED_CALLS

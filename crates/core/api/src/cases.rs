@@ -16,7 +16,7 @@ pub const SEARCH_WORDS: usize = 32;
 /// The maximum number of requests that can be read in one call.
 pub const REQUESTS_AT_ONCE: usize = 400;
 
-/// The arguments of `Operation::SearchCases`, which returns [`FoundCases`]. Requests are ordered by
+/// The arguments of `Procedure::SearchCases`, which returns [`FoundCases`]. Requests are ordered by
 /// the time at which they were logged and then by id, the newest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -62,7 +62,7 @@ pub struct FoundCases {
     pub passed: u32,
 }
 
-/// The arguments of `Operation::ReadHistory`, which returns the audit log's leaves about a request
+/// The arguments of `Procedure::ReadHistory`, which returns the audit log's leaves about a request
 /// as a list of [`bailiwick_envelope::leaf::OpenedLeaf`], oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -11,7 +11,7 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The reply to `Operation::Directory`, which takes no arguments. Any node answers it, and clients
+/// The reply to `Procedure::Directory`, which takes no arguments. Any node answers it, and clients
 /// use it to find a group's leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterDescription {
@@ -73,7 +73,7 @@ pub struct GroupDescription {
     pub leader: Option<NodeId>,
 }
 
-/// The arguments of `Operation::AdministerCluster`, which initialises a blank cluster.
+/// The arguments of `Procedure::AdministerCluster`, which initialises a blank cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Initialise {
     /// The new cluster's id. The operator's client generates it, so that a retry is recognised as
@@ -83,7 +83,7 @@ pub struct Initialise {
     pub nodes: Vec<VaultNode>,
 }
 
-/// The arguments of `Operation::CreateJurisdiction`, which adds a jurisdiction to the cluster.
+/// The arguments of `Procedure::CreateJurisdiction`, which adds a jurisdiction to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CreateJurisdiction {
     /// The idempotency key, which lets the vault recognise a retry.
@@ -102,7 +102,7 @@ pub struct CreateJurisdiction {
     pub policy: Digest,
 }
 
-/// The arguments of `Operation::Enrol`, which allows a service or a person to act in a
+/// The arguments of `Procedure::Enrol`, which allows a service or a person to act in a
 /// jurisdiction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Enrol {
@@ -114,7 +114,7 @@ pub struct Enrol {
     pub who: Enrolment,
 }
 
-/// The arguments of `Operation::Revoke`, which ends the enrolment of a service or a person.
+/// The arguments of `Procedure::Revoke`, which ends the enrolment of a service or a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revoke {
     /// The idempotency key, which lets the vault recognise a retry.
@@ -141,7 +141,7 @@ pub enum EnrolmentKind {
     Panel,
 }
 
-/// The arguments of `Operation::ChangePolicy`, which sets a jurisdiction's first policy. Once the
+/// The arguments of `Procedure::ChangePolicy`, which sets a jurisdiction's first policy. Once the
 /// jurisdiction has a key certificate, a change needs two people and uses
 /// [`crate::register::ProposeChange`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,7 +155,7 @@ pub struct ChangePolicy {
     pub policy: PolicyStatement,
 }
 
-/// The reply to `Operation::Status`, which takes no arguments.
+/// The reply to `Procedure::Status`, which takes no arguments.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStatus {
     /// The node.
@@ -258,7 +258,7 @@ impl RefusingGroup {
     }
 }
 
-/// The arguments of `Operation::ReportCommands`, by which a node reports the newest command version
+/// The arguments of `Procedure::ReportCommands`, by which a node reports the newest command version
 /// that it can apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeCommands {
@@ -268,7 +268,7 @@ pub struct NodeCommands {
     pub newest: u16,
 }
 
-/// The reply to `Operation::ReadVersions`, which takes no arguments.
+/// The reply to `Procedure::ReadVersions`, which takes no arguments.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VersionsInForce {
     /// The newest command version that leaders may propose. It is the highest version that every

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::closing::{ClosedPeriod, PeriodEnd};
 
-/// The arguments of `Operation::RecordErasure`, by which an approver logs a step in destroying a
+/// The arguments of `Procedure::RecordErasure`, by which an approver logs a step in destroying a
 /// key period's keys. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordErasure {
@@ -17,7 +17,7 @@ pub struct RecordErasure {
     pub step: ErasureStep,
 }
 
-/// The arguments of `Operation::ReadErasures`, which returns key periods, oldest first, as an
+/// The arguments of `Procedure::ReadErasures`, which returns key periods, oldest first, as an
 /// [`ErasurePage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadErasures {
@@ -36,7 +36,7 @@ pub struct ErasurePage {
     pub next: Option<u32>,
 }
 
-/// The arguments of `Operation::ConfirmClosing`, which asks a vault for its own view of a key
+/// The arguments of `Procedure::ConfirmClosing`, which asks a vault for its own view of a key
 /// period whose keys are due for destruction. Any vault of the group answers from its own replica,
 /// with a [`ClosedPeriod`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,9 +15,9 @@ pub use bailiwick_envelope::evidence::{
 /// The maximum number of records in one page.
 pub const PAGE_RECORDS: u32 = 1024;
 
-/// The arguments of `Operation::ReadEvidence`, which returns a page of a selection's records as
+/// The arguments of `Procedure::ReadEvidence`, which returns a page of a selection's records as
 /// [`Evidence`]. Partitions other than the home group are read with [`crate::partition::ReadPart`].
-/// `Operation::ReadFrozen` takes the same arguments, but any node of any group answers it from its
+/// `Procedure::ReadFrozen` takes the same arguments, but any node of any group answers it from its
 /// own replica.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadEvidence {
@@ -31,7 +31,7 @@ pub struct ReadEvidence {
     pub limit: u32,
 }
 
-/// The arguments of `Operation::ReadHeld`, which returns a hold's records from a key period whose
+/// The arguments of `Procedure::ReadHeld`, which returns a hold's records from a key period whose
 /// keys are due for destruction. The reply is [`Evidence`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadHeld {
@@ -47,7 +47,7 @@ pub struct ReadHeld {
     pub limit: u32,
 }
 
-/// The arguments of `Operation::ConfirmSelection`, which asks a node for a request's selection. Any
+/// The arguments of `Procedure::ConfirmSelection`, which asks a node for a request's selection. Any
 /// node of the group answers from its own replica, with a [`FrozenSelection`]. Current approvers
 /// use [`CompareReplica`] instead.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -65,7 +65,7 @@ pub struct FrozenSelection {
     pub selection: Option<SelectionId>,
 }
 
-/// The arguments of `Operation::CompareReplica`, which reads a node's own selection and checkpoint
+/// The arguments of `Procedure::CompareReplica`, which reads a node's own selection and checkpoint
 /// so that the caller can compare them with the leader's. Any node of the group answers from its
 /// own replica, with an [`OwnReplica`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -88,7 +88,7 @@ pub struct OwnReplica {
     pub checkpoint: Option<String>,
 }
 
-/// The arguments of `Operation::ReadPeriodIndex`. It looks up subjects in key periods' indexes,
+/// The arguments of `Procedure::ReadPeriodIndex`. It looks up subjects in key periods' indexes,
 /// which are logged summaries of the records that each subject has in a period. The reply is
 /// [`IndexPage`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -111,7 +111,7 @@ pub struct IndexPage {
     pub shown: Vec<ShownSubject>,
 }
 
-/// The arguments of `Operation::AppendRelease`, which logs an approver's answer to an approved
+/// The arguments of `Procedure::AppendRelease`, which logs an approver's answer to an approved
 /// request. The reply is [`MemberAnswered`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AppendRelease {
@@ -149,7 +149,7 @@ pub struct MemberAnswered {
     pub leaf_index: Option<u64>,
 }
 
-/// The arguments of `Operation::PutPartial`, by which an approver hands over its shares, encrypted
+/// The arguments of `Procedure::PutPartial`, by which an approver hands over its shares, encrypted
 /// to the recipient. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PutPartial {
@@ -159,7 +159,7 @@ pub struct PutPartial {
     pub partial: SealedPartial,
 }
 
-/// The arguments of `Operation::ReadPartials`, which returns a request's [`Partials`]. It waits up
+/// The arguments of `Procedure::ReadPartials`, which returns a request's [`Partials`]. It waits up
 /// to `wait_ms` until the node has more than `known` partials.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPartials {
@@ -182,7 +182,7 @@ pub struct Partials {
     pub held: u32,
 }
 
-/// The arguments of `Operation::ReadCiphertext`, which returns the selected records as
+/// The arguments of `Procedure::ReadCiphertext`, which returns the selected records as
 /// [`Ciphertexts`]. Each shard that has one of the request's subjects stores a part of the
 /// selection, and must be asked separately.
 pub type ReadCiphertext = ReadEvidence;

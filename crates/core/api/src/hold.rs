@@ -7,7 +7,7 @@ use bailiwick_envelope::proposal::PreservationTerms;
 use bailiwick_types::{CommandKey, HoldId, Name, RequestId, ShardId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Operation::Hold`, by which an intake service manages holds.
+/// The arguments of `Procedure::Hold`, by which an intake service manages holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hold {
     /// The idempotency key, which lets the vault recognise a retry.
@@ -42,7 +42,7 @@ pub enum HoldStep {
     },
 }
 
-/// The arguments of `Operation::DecideHold`, which submits a reviewer's signed decision about a
+/// The arguments of `Procedure::DecideHold`, which submits a reviewer's signed decision about a
 /// hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DecideHold {
@@ -52,7 +52,7 @@ pub struct DecideHold {
     pub decision: HoldDecision,
 }
 
-/// The arguments of `Operation::DecideHoldByPasskey`.
+/// The arguments of `Procedure::DecideHoldByPasskey`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DecideHoldByPasskey {
@@ -69,7 +69,7 @@ impl DecideHoldByPasskey {
     }
 }
 
-/// The arguments of `Operation::ReadHolds`, which returns one hold or a page of holds.
+/// The arguments of `Procedure::ReadHolds`, which returns one hold or a page of holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadHolds {
     /// The home shard.
@@ -122,7 +122,7 @@ pub struct HoldView {
     pub decisions: Vec<(HoldDecision, Name)>,
 }
 
-/// The arguments of `Operation::EraseSubject`, which erases a subject's records at the subject's
+/// The arguments of `Procedure::EraseSubject`, which erases a subject's records at the subject's
 /// request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EraseSubject {
@@ -134,7 +134,7 @@ pub struct EraseSubject {
     pub subject: SubjectPseudonym,
 }
 
-/// The reply to `Operation::EraseSubject`.
+/// The reply to `Procedure::EraseSubject`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Erased {
     /// The receipt that describes the erasure. Its digest is written to the audit log.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::evidence::ProvenLeaf;
 
-/// The arguments of `Operation::ReadLog`, which returns leaves with their proofs as a [`LogPage`].
+/// The arguments of `Procedure::ReadLog`, which returns leaves with their proofs as a [`LogPage`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadLog {
     /// The home shard.
@@ -18,7 +18,7 @@ pub struct ReadLog {
     pub limit: u32,
 }
 
-/// The arguments of `Operation::SignContinuation`, by which an approver agrees that the audit log
+/// The arguments of `Procedure::SignContinuation`, by which an approver agrees that the audit log
 /// continues under a new name (origin). The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SignContinuation {
@@ -31,7 +31,7 @@ pub struct SignContinuation {
     pub signature: MemberSignature,
 }
 
-/// The arguments of `Operation::ReadPublication`, which asks for the checkpoint to publish at the
+/// The arguments of `Procedure::ReadPublication`, which asks for the checkpoint to publish at the
 /// end of a publication period. The reply is [`Publication`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPublication {

@@ -16,7 +16,7 @@ pub use bailiwick_envelope::numbers::{
 };
 pub use bailiwick_envelope::rank::{EventTime, Rank};
 
-/// The arguments of `Operation::AppendNumbers`, which stores a block together with a tag for each
+/// The arguments of `Procedure::AppendNumbers`, which stores a block together with a tag for each
 /// phone number. The tags let vaults tell when an account's number changes. The reply is
 /// [`crate::session::RecordsStored`].
 ///
@@ -99,7 +99,7 @@ impl FindNumbers {
     }
 }
 
-/// The arguments of `Operation::EndNumbers`, which records that up to 1,000 subjects no longer have
+/// The arguments of `Procedure::EndNumbers`, which records that up to 1,000 subjects no longer have
 /// their phone numbers. The reply has one [`EndingOutcome`] for each subject.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct EndNumbers {
@@ -109,7 +109,7 @@ pub struct EndNumbers {
     pub endings: Vec<(SubjectPseudonym, Minute)>,
 }
 
-/// The arguments of `Operation::ReadNumberSpans`, which asks during which time each account had a
+/// The arguments of `Procedure::ReadNumberSpans`, which asks during which time each account had a
 /// phone number. It takes up to 1,024 records that were released or found by a search. The reply
 /// has one optional [`NumberSpan`] for each record. `Procedure::ReadNumberEnds` takes the same
 /// arguments, and replies with a list of [`StoredEnd`] for each record.
@@ -165,7 +165,7 @@ impl ReadPartDoubts {
     }
 }
 
-/// The arguments of `Operation::CountExpiringNumbers`, which counts the phone numbers that are
+/// The arguments of `Procedure::CountExpiringNumbers`, which counts the phone numbers that are
 /// still in use but will become unreadable when their period's keys are destroyed. The reply has
 /// one [`ExpiringNumbers`] for each key period that has such numbers and is not a lasting period.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::desk::redacted_debug;
 use crate::schema::shapes;
 
-/// The arguments of `Operation::ReadObjection`, which identify an objection. The reply is the
+/// The arguments of `Procedure::ReadObjection`, which identify an objection. The reply is the
 /// sealed reason, or `None` if the vaults have none. Nodes of earlier releases do not support it.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -37,7 +37,7 @@ impl OfObjection {
     }
 }
 
-/// The arguments of `Operation::SubmitObjection`, which stores the sealed reason for a logged
+/// The arguments of `Procedure::SubmitObjection`, which stores the sealed reason for a logged
 /// refusal. The reply is empty. Nodes of earlier releases do not support it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]

@@ -13,7 +13,7 @@ pub use bailiwick_envelope::case::{
 };
 pub use bailiwick_envelope::order::{FilePart, SealedFile};
 
-/// The arguments of `Operation::ReadOrder`, by which an approver reads its own encrypted copy of an
+/// The arguments of `Procedure::ReadOrder`, by which an approver reads its own encrypted copy of an
 /// order. The reply is [`OrderForMember`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadOrder {
@@ -23,11 +23,11 @@ pub struct ReadOrder {
     pub request: RequestId,
 }
 
-/// The arguments of `Operation::ReadFiles`. The reply lists each [`SealedFile`] that came with the
+/// The arguments of `Procedure::ReadFiles`. The reply lists each [`SealedFile`] that came with the
 /// order and is still kept.
 pub type ReadFiles = ReadOrder;
 
-/// The arguments of `Operation::SubmitFilePart`, which uploads one part of a large file of an
+/// The arguments of `Procedure::SubmitFilePart`, which uploads one part of a large file of an
 /// order. The reply is empty. Nodes of earlier releases do not support it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -51,7 +51,7 @@ impl SubmitFilePart {
     }
 }
 
-/// The arguments of `Operation::ReadFilePart`, which downloads one part of a file of an order. The
+/// The arguments of `Procedure::ReadFilePart`, which downloads one part of a file of an order. The
 /// reply is the part's bytes, or `None` past the file's last part.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -75,7 +75,7 @@ impl ReadFilePart {
     }
 }
 
-/// The arguments of `Operation::Assess`, which submits an approver's assessment of an order. The
+/// The arguments of `Procedure::Assess`, which submits an approver's assessment of an order. The
 /// reply is [`crate::request::RequestView`]. An approver may assess again, and its latest
 /// assessment counts.
 ///
@@ -94,7 +94,7 @@ pub struct Assess {
     pub turn: u32,
 }
 
-/// The arguments of `Operation::StateCase`, which submits a person's signed statement about a case.
+/// The arguments of `Procedure::StateCase`, which submits a person's signed statement about a case.
 /// The reply is [`crate::request::RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct StateCase {
@@ -104,7 +104,7 @@ pub struct StateCase {
     pub statement: CaseStatement,
 }
 
-/// The arguments of `Operation::DecidePanel`, which submits the decision of a member of the rights
+/// The arguments of `Procedure::DecidePanel`, which submits the decision of a member of the rights
 /// panel. The reply is [`crate::request::RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DecidePanel {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::evidence::PartPage;
 
-/// The arguments of `Operation::FreezePart`, which makes a partition fix the list of its own
+/// The arguments of `Procedure::FreezePart`, which makes a partition fix the list of its own
 /// records that match a request. The reply is [`FrozenPart`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FreezePart {
@@ -56,7 +56,7 @@ pub struct FrozenPart {
     pub root: Option<PartitionRoot>,
 }
 
-/// The arguments of `Operation::ReadPartInputs`. For each record that a partition selected for a
+/// The arguments of `Procedure::ReadPartInputs`. For each record that a partition selected for a
 /// request, it reads the input from which approvers compute their shares of the record's key. The
 /// reply is [`PartInputs`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ pub struct PartInputs {
     pub inputs: Vec<(Digest, Category)>,
 }
 
-/// The arguments of `Operation::MirrorHome`, by which the home group copies state to another
+/// The arguments of `Procedure::MirrorHome`, by which the home group copies state to another
 /// partition. The reply is [`Mirrored`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MirrorHome {
@@ -121,7 +121,7 @@ pub enum Mirror {
     },
 }
 
-/// A partition's state after `Operation::MirrorHome`.
+/// A partition's state after `Procedure::MirrorHome`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Mirrored {
     /// The certificates that the partition knows.
@@ -131,7 +131,7 @@ pub struct Mirrored {
     pub root: Option<PartitionRoot>,
 }
 
-/// The arguments of `Operation::CheckRelease`, which asks whether a request's ciphertext may be
+/// The arguments of `Procedure::CheckRelease`, which asks whether a request's ciphertext may be
 /// handed to a recipient. If so, the reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct CheckRelease {
@@ -143,7 +143,7 @@ pub struct CheckRelease {
     pub recipient: Name,
 }
 
-/// The arguments of `Operation::CheckNotified`, which asks the home group's leader whether a
+/// The arguments of `Procedure::CheckNotified`, which asks the home group's leader whether a
 /// partition has been told of every active hold. If so, the reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct CheckNotified {
@@ -151,7 +151,7 @@ pub struct CheckNotified {
     pub shard: ShardId,
 }
 
-/// The arguments of `Operation::ReadPart`, which reads the records that one partition selected for
+/// The arguments of `Procedure::ReadPart`, which reads the records that one partition selected for
 /// a request, with their proofs. The reply is [`PartPage`].
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadPart {

@@ -4,7 +4,7 @@
 use bailiwick_types::{Digest, Name, NodeId, Region, ShardId};
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Operation::BeginNode`, by which a node reports the disk that it starts with.
+/// The arguments of `Procedure::BeginNode`, by which a node reports the disk that it starts with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BeginNode {
     /// The id of the calling node.
@@ -13,7 +13,7 @@ pub struct BeginNode {
     pub disk: Digest,
 }
 
-/// The arguments of `Operation::TransferGroup`, which makes a group's leader hand over to another
+/// The arguments of `Procedure::TransferGroup`, which makes a group's leader hand over to another
 /// voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransferGroup {
@@ -23,14 +23,14 @@ pub struct TransferGroup {
     pub to: Option<NodeId>,
 }
 
-/// The reply to `Operation::TransferGroup`.
+/// The reply to `Procedure::TransferGroup`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transferred {
     /// The new leader.
     pub leader: NodeId,
 }
 
-/// The arguments of `Operation::MendReplica`, which tells the called vault what to do after its
+/// The arguments of `Procedure::MendReplica`, which tells the called vault what to do after its
 /// replica was found to differ from the group's other replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MendReplica {
@@ -49,7 +49,7 @@ pub enum Mend {
     Rebuild,
 }
 
-/// The reply to `Operation::CheckPlacement`, which takes no arguments. It describes the content of
+/// The reply to `Procedure::CheckPlacement`, which takes no arguments. It describes the content of
 /// a vault's data folder, and lists files with data that must not be on this vault. Snapshots that
 /// the vault keeps outside that folder appear only if they have such data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,7 +13,7 @@ use crate::schema::{enumerations, shapes};
 /// The maximum number of entries in one page.
 pub const QUEUE_PAGE: u32 = 1000;
 
-/// The arguments of `Operation::ReviewQueue`, which returns a [`QueuePage`].
+/// The arguments of `Procedure::ReviewQueue`, which returns a [`QueuePage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReviewQueue {
     /// The home shard.
@@ -140,7 +140,7 @@ pub struct QueuePage {
     pub overdue: u32,
 }
 
-/// The arguments of `Operation::OfficeQueue`, which returns an intake desk's view of the queue as
+/// The arguments of `Procedure::OfficeQueue`, which returns an intake desk's view of the queue as
 /// an [`OfficePage`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OfficeQueue {

@@ -7,7 +7,7 @@ use bailiwick_types::{CommandKey, Digest, Name, ShardId, Timestamp};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Operation::ProposeChange`, which proposes a change for a second person to
+/// The arguments of `Procedure::ProposeChange`, which proposes a change for a second person to
 /// confirm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProposeChange {
@@ -19,7 +19,7 @@ pub struct ProposeChange {
     pub change: Change,
 }
 
-/// The reply to `Operation::ProposeChange`. The proposed change of policy or register now waits for
+/// The reply to `Procedure::ProposeChange`. The proposed change of policy or register now waits for
 /// a second person to confirm it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeProposed {
@@ -29,7 +29,7 @@ pub struct ChangeProposed {
     pub confirm_before: Timestamp,
 }
 
-/// The arguments of `Operation::ConfirmChange`, which confirms a proposed change of policy or
+/// The arguments of `Procedure::ConfirmChange`, which confirms a proposed change of policy or
 /// register. The caller must not be the person who proposed it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConfirmChange {
@@ -41,14 +41,14 @@ pub struct ConfirmChange {
     pub change: Digest,
 }
 
-/// The reply to `Operation::ConfirmChange`.
+/// The reply to `Procedure::ConfirmChange`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeConfirmed {
     /// The time at which the confirmed change of policy or register takes effect.
     pub takes_effect_at: Timestamp,
 }
 
-/// The arguments of `Operation::HandInChange`. A member of the rights panel signs a proposal or
+/// The arguments of `Procedure::HandInChange`. A member of the rights panel signs a proposal or
 /// confirmation of a change of policy or register on their own device, and the intake desk forwards
 /// it with this call. The reply is the time at which the change takes effect or, for a proposal,
 /// the deadline for confirming it.
@@ -62,7 +62,7 @@ pub struct HandInChange {
     pub consent: ChangeConsent,
 }
 
-/// The arguments of `Operation::ChangeByPasskey`, which works like `Operation::HandInChange` for a
+/// The arguments of `Procedure::ChangeByPasskey`, which works like `Procedure::HandInChange` for a
 /// change of the register that is signed with a passkey.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -86,7 +86,7 @@ impl ChangeByPasskey {
     }
 }
 
-/// The arguments of `Operation::ReadRegister`, which returns a page of authorities ordered by name.
+/// The arguments of `Procedure::ReadRegister`, which returns a page of authorities ordered by name.
 /// Every page also has the policy and the pending changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadRegister {

@@ -16,7 +16,7 @@ pub use bailiwick_envelope::case::RequestView;
 pub use bailiwick_envelope::evidence::LabelList;
 pub use bailiwick_types::RequestState;
 
-/// The arguments of `Operation::SubmitRequest`, which enters a request for disclosure. The reply is
+/// The arguments of `Procedure::SubmitRequest`, which enters a request for disclosure. The reply is
 /// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SubmitRequest {
@@ -33,7 +33,7 @@ pub struct SubmitRequest {
     pub documents: Vec<SealedDocument>,
 }
 
-/// The arguments of `Operation::SubmitWithFiles`, which enters a request together with its order's
+/// The arguments of `Procedure::SubmitWithFiles`, which enters a request together with its order's
 /// files. The reply is [`RequestView`]. Nodes of earlier releases do not support it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SubmitWithFiles {
@@ -43,7 +43,7 @@ pub struct SubmitWithFiles {
     pub files: Vec<SealedFile>,
 }
 
-/// The arguments of `Operation::Decide`, which submits a reviewer's decision. The reply is
+/// The arguments of `Procedure::Decide`, which submits a reviewer's decision. The reply is
 /// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Decide {
@@ -53,7 +53,7 @@ pub struct Decide {
     pub approval: Approval,
 }
 
-/// The arguments of `Operation::LookAgain`, which submits a reviewer's second look. The reply is
+/// The arguments of `Procedure::LookAgain`, which submits a reviewer's second look. The reply is
 /// [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookAgain {
@@ -63,7 +63,7 @@ pub struct LookAgain {
     pub look: SecondLook,
 }
 
-/// The arguments of `Operation::RecallRequest`, which stops all further releases for a request. The
+/// The arguments of `Procedure::RecallRequest`, which stops all further releases for a request. The
 /// reply is [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RecallRequest {
@@ -77,7 +77,7 @@ pub struct RecallRequest {
     pub reason: String,
 }
 
-/// The arguments of `Operation::Freeze`, which stops or resumes all releases and writes in a
+/// The arguments of `Procedure::Freeze`, which stops or resumes all releases and writes in a
 /// jurisdiction. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Freeze {
@@ -91,7 +91,7 @@ pub struct Freeze {
     pub reason: String,
 }
 
-/// The arguments of `Operation::ReadRequest`, which returns a [`RequestView`]. It waits up to
+/// The arguments of `Procedure::ReadRequest`, which returns a [`RequestView`]. It waits up to
 /// `wait_ms` for the request's state to differ from `unless`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReadRequest {
@@ -105,7 +105,7 @@ pub struct ReadRequest {
     pub wait_ms: u32,
 }
 
-/// The arguments of `Operation::ListRequests`, which returns a page of requests as a
+/// The arguments of `Procedure::ListRequests`, which returns a page of requests as a
 /// [`RequestList`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListRequests {
@@ -119,7 +119,7 @@ pub struct ListRequests {
     pub open_only: bool,
 }
 
-/// The arguments of `Operation::FindRequests`, which finds the latest requests that concern one of
+/// The arguments of `Procedure::FindRequests`, which finds the latest requests that concern one of
 /// these subjects or this order. The reply is a [`RequestList`] with the newest last.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FindRequests {
@@ -131,7 +131,7 @@ pub struct FindRequests {
     pub order: Option<Digest>,
 }
 
-/// The arguments of `Operation::FindNamed`, which finds the latest requests that match an id prefix
+/// The arguments of `Procedure::FindNamed`, which finds the latest requests that match an id prefix
 /// or a case reference. The reply is a [`RequestList`] with the newest last. Nodes of earlier
 /// releases do not support it, so with them only a full id finds a request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -176,7 +176,7 @@ pub struct RequestSummary {
     pub legal_approvals: Vec<Slot>,
 }
 
-/// The arguments of `Operation::AcknowledgeDelivery`, by which a recipient confirms that it opened
+/// The arguments of `Procedure::AcknowledgeDelivery`, by which a recipient confirms that it opened
 /// the records. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AcknowledgeDelivery {
@@ -188,7 +188,7 @@ pub struct AcknowledgeDelivery {
     pub count: u32,
 }
 
-/// The arguments of `Operation::LogAnswer`, which a recipient calls before it writes the answer to
+/// The arguments of `Procedure::LogAnswer`, which a recipient calls before it writes the answer to
 /// an authority. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogAnswer {
@@ -203,7 +203,7 @@ pub struct LogAnswer {
     pub manifest: Digest,
 }
 
-/// The arguments of `Operation::ListLabels`, which looks up a subject's records. The reply is a
+/// The arguments of `Procedure::ListLabels`, which looks up a subject's records. The reply is a
 /// [`LabelList`] that covers every UTC day that the window touches.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListLabels {
@@ -220,7 +220,7 @@ pub struct ListLabels {
     pub limit: u32,
 }
 
-/// The arguments of `Operation::LookUp`, which is like `ListLabels` but also names a case for the
+/// The arguments of `Procedure::LookUp`, which is like `ListLabels` but also names a case for the
 /// log. The reply is [`LabelList`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookUp {
@@ -230,7 +230,7 @@ pub struct LookUp {
     pub case: String,
 }
 
-/// The arguments of `Operation::LogLookup`, which one vault sends to another to log a lookup before
+/// The arguments of `Procedure::LogLookup`, which one vault sends to another to log a lookup before
 /// answering it. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogLookup {
@@ -245,7 +245,7 @@ pub struct LogLookup {
     pub case: String,
 }
 
-/// The arguments of `Operation::LookUpAccounts`, which asks whether each of an order's accounts has
+/// The arguments of `Procedure::LookUpAccounts`, which asks whether each of an order's accounts has
 /// records on the UTC days that the order's time window for that account touches. The lookup is
 /// logged once for all accounts. The reply is [`FoundAccounts`]. Vaults that run an earlier version
 /// do not support it.
@@ -268,7 +268,7 @@ pub struct FoundAccounts {
     pub lines: Vec<u32>,
 }
 
-/// The arguments of `Operation::LogLookups`, which is like [`LogLookup`] but for a lookup of
+/// The arguments of `Procedure::LogLookups`, which is like [`LogLookup`] but for a lookup of
 /// several accounts. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogLookups {

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 /// limit even if six approvers each add under 2 KiB of keys for each session.
 pub const PAGE_SESSIONS: usize = 64;
 
-/// The arguments of `Operation::Resupply`. Both a successor and the approvers that re-supply it
+/// The arguments of `Procedure::Resupply`. Both a successor and the approvers that re-supply it
 /// with keys call this operation. The reply is [`Resupplied`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResupplyCall {

@@ -7,16 +7,16 @@ use bailiwick_envelope::signers::{Root, SignerRoster};
 use bailiwick_types::{CommandKey, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Operation::PublishSigners`. An approver sends the home group its own list of
+/// The arguments of `Procedure::PublishSigners`. An approver sends the home group its own list of
 /// the keys that may sign commands. The home group's leader passes all approvers' lists on to the
 /// other partitions.
 pub type PublishSigners = (ShardId, Vec<SignerRoster>);
 
-/// The arguments of `Operation::ConsentToDeletion`. The call succeeds only once the group may be
+/// The arguments of `Procedure::ConsentToDeletion`. The call succeeds only once the group may be
 /// deleted. Until then, its refusal says what is missing.
 pub type ConsentToDeletion = (CommandKey, ShardId);
 
-/// The reply to `Operation::ReadRoot`, which takes a [`ShardId`].
+/// The reply to `Procedure::ReadRoot`, which takes a [`ShardId`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RootStatus {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::offer::LoggedUpdate;
 
-/// The arguments of `Operation::ChangeRoster`, which logs a signed roster update. The reply is
+/// The arguments of `Procedure::ChangeRoster`, which logs a signed roster update. The reply is
 /// [`RosterChanged`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeRoster {
@@ -24,7 +24,7 @@ pub struct RosterChanged {
     pub takes_effect_at: Timestamp,
 }
 
-/// The arguments of `Operation::ReadRosters`, which returns updates ordered by certificate and
+/// The arguments of `Procedure::ReadRosters`, which returns updates ordered by certificate and
 /// number as a [`RosterPage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadRosters {

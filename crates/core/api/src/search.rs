@@ -10,7 +10,7 @@ pub use bailiwick_envelope::evidence::{FoundRecords, RecordOfToken};
 
 pub use crate::session::{AppendSearchable, ReadSearchSupport, SearchSupport};
 
-/// The arguments of `Operation::FindRecords`, which returns the records that have these search
+/// The arguments of `Procedure::FindRecords`, which returns the records that have these search
 /// tokens as [`FoundRecords`]. For an IP address, it returns only records from the minutes that the
 /// request covers.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -14,7 +14,7 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Operation::ReportService`, by which a service reports its health.
+/// The arguments of `Procedure::ReportService`, by which a service reports its health.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ServiceReport {
@@ -32,7 +32,7 @@ pub struct ServiceReport {
     pub jurisdictions: Vec<JurisdictionReport>,
 }
 
-/// The arguments of `Procedure::ReportHealth`, which replaces `Operation::ReportService`.
+/// The arguments of `Procedure::ReportHealth`, which replaces `Procedure::ReportService`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TimedReport {
@@ -90,7 +90,7 @@ pub struct ReportAnswer {
     pub newest_certificates: Vec<(Jurisdiction, u32)>,
 }
 
-/// The reply to `Operation::ReadServices`, which takes no arguments.
+/// The reply to `Procedure::ReadServices`, which takes no arguments.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Services {
@@ -197,6 +197,6 @@ impl ConnectedService {
     }
 }
 
-/// The reply to `Operation::ReadObstacles`, which takes a [`crate::request::ReadRequest`]. It lists
+/// The reply to `Procedure::ReadObstacles`, which takes a [`crate::request::ReadRequest`]. It lists
 /// the approvers that cannot release the request yet, each with its reason.
 pub type Obstacles = Vec<(Name, String)>;

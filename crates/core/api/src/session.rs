@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
 pub use bailiwick_envelope::session_state::SessionState;
 
-/// The arguments of `Operation::OpenSession`, by which an edge starts a session. The reply is
+/// The arguments of `Procedure::OpenSession`, by which an edge starts a session. The reply is
 /// [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct OpenSession {
@@ -24,7 +24,7 @@ pub struct OpenSession {
     pub header: SessionHeader,
 }
 
-/// The arguments of `Operation::SessionStatus`, which returns a session's state. It waits up to
+/// The arguments of `Procedure::SessionStatus`, which returns a session's state. It waits up to
 /// `wait_ms` for the session to leave `Pending`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReadSession {
@@ -36,7 +36,7 @@ pub struct ReadSession {
     pub wait_ms: u32,
 }
 
-/// The arguments of `Operation::AppendBlock`, which stores a sealed block without content tags.
+/// The arguments of `Procedure::AppendBlock`, which stores a sealed block without content tags.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AppendBlock {
     /// The shard.
@@ -45,7 +45,7 @@ pub struct AppendBlock {
     pub block: Bytes,
 }
 
-/// The arguments of `Operation::AppendRecords`, which stores a sealed block with a tag of each
+/// The arguments of `Procedure::AppendRecords`, which stores a sealed block with a tag of each
 /// record's content. If a record's id is already stored, the tag shows whether it is the same
 /// record. The reply is [`RecordsStored`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -59,12 +59,12 @@ pub struct AppendRecords {
     pub contents: Bytes,
 }
 
-/// The arguments of `Operation::AppendSearchable`, which is like [`AppendRecords`] but for records
+/// The arguments of `Procedure::AppendSearchable`, which is like [`AppendRecords`] but for records
 /// with search tokens, the keyed hashes by which a search finds them. The reply is
 /// [`RecordsStored`]. Vaults accept it only after all of them support it.
 pub type AppendSearchable = AppendRecords;
 
-/// The arguments of `Operation::SearchSupport`, which asks whether an edge may add search tokens to
+/// The arguments of `Procedure::SearchSupport`, which asks whether an edge may add search tokens to
 /// its records. The reply is [`SearchSupport`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadSearchSupport {
@@ -79,7 +79,7 @@ pub struct SearchSupport {
     pub is_supported: bool,
 }
 
-/// The arguments of `Operation::ReadRetention`, which asks how long a jurisdiction keeps records.
+/// The arguments of `Procedure::ReadRetention`, which asks how long a jurisdiction keeps records.
 /// The reply is its `RetentionTerms`, or `None` if its policy sets no retention time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadRetention {
@@ -98,7 +98,7 @@ pub struct RecordsStored {
     pub conflicts: Vec<u16>,
 }
 
-/// The reply to `Operation::AppendBlock`. It means that the block is on disk on a majority of the
+/// The reply to `Procedure::AppendBlock`. It means that the block is on disk on a majority of the
 /// group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BlockStored {
@@ -106,7 +106,7 @@ pub struct BlockStored {
     pub duplicates: Vec<u16>,
 }
 
-/// The arguments of `Operation::ConfirmSession`, by which an edge checks that another voter has the
+/// The arguments of `Procedure::ConfirmSession`, by which an edge checks that another voter has the
 /// session or block that a leader acknowledged. Any node of the group answers from its own replica,
 /// with a [`HeldSession`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -132,7 +132,7 @@ pub enum HeldSession {
     Block(Digest),
 }
 
-/// The arguments of `Operation::AcknowledgeSession`, by which an approver reports whether it could
+/// The arguments of `Procedure::AcknowledgeSession`, by which an approver reports whether it could
 /// decrypt its part of a session. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AcknowledgeSession {
@@ -142,7 +142,7 @@ pub struct AcknowledgeSession {
     pub acknowledgement: SessionAcknowledgement,
 }
 
-/// The arguments of `Operation::CallForKeys`, which drafts a key certificate and asks the approvers
+/// The arguments of `Procedure::CallForKeys`, which drafts a key certificate and asks the approvers
 /// to offer keys for it. The reply is [`CallForKeysReply`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallForKeys {
@@ -186,7 +186,7 @@ pub struct CallForKeysReply {
     pub draft: Digest,
 }
 
-/// The arguments of `Operation::OfferKeys`, by which an approver contributes its public keys to a
+/// The arguments of `Procedure::OfferKeys`, by which an approver contributes its public keys to a
 /// draft certificate. The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct OfferKeys {
@@ -196,7 +196,7 @@ pub struct OfferKeys {
     pub offer: KeyOffer,
 }
 
-/// The arguments of `Operation::SignCertificate`, by which an approver signs a draft certificate.
+/// The arguments of `Procedure::SignCertificate`, by which an approver signs a draft certificate.
 /// The reply is [`crate::cluster::Accepted`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SignCertificate {
@@ -208,10 +208,10 @@ pub struct SignCertificate {
     pub signature: MemberSignature,
 }
 
-/// The arguments of `Operation::ReadCertificate`, which returns a jurisdiction's newest key
+/// The arguments of `Procedure::ReadCertificate`, which returns a jurisdiction's newest key
 /// certificates and its drafts as [`Certificates`]. Sealing records, or encrypting to approvers,
 /// never needs an older certificate. The reply has no lasting certificates.
-/// `Operation::ReadLastingCertificates` takes the same arguments, and returns only those that have
+/// `Procedure::ReadLastingCertificates` takes the same arguments, and returns only those that have
 /// not ended.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ReadCertificates {
@@ -231,7 +231,7 @@ pub struct Certificates {
     pub checkpoint: Option<String>,
 }
 
-/// The arguments of `Operation::ListCertificates`, which pages through every key certificate that a
+/// The arguments of `Procedure::ListCertificates`, which pages through every key certificate that a
 /// jurisdiction ever had. Opening old records needs the old certificates. The reply is
 /// [`CertificateList`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 use bailiwick_types::ShardId;
 use serde::{Deserialize, Serialize};
 
-/// The header of the `Operation::SaveSnapshot` stream. The node replies with the snapshot file's
+/// The header of the `Procedure::SaveSnapshot` stream. The node replies with the snapshot file's
 /// bytes, in order, over several messages. If the stream ends without an error, the file is
 /// complete.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,8 +17,8 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_envelope::SigningKey;
 use bailiwick_transport::{
-    CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, Pool,
-    PoolOptions, Procedure, Purpose, TlsIdentity,
+    CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Pool, PoolOptions,
+    Procedure, Purpose, TlsIdentity,
 };
 use bailiwick_types::{Jurisdiction, Name, NodeId, Region, RejectionCode, ShardId, codec};
 use bytes::Bytes;
@@ -73,7 +73,7 @@ pub enum CallFailure {
     Refused(Refusal),
     /// The caller's TLS identity is not allowed to call this operation.
     #[error("this identity's role is not allowed to call {0}")]
-    NotAuthorised(Operation),
+    NotAuthorised(Procedure),
     /// No answer arrived before the deadline.
     #[error(
         "no answer within the deadline{}: {last}",
@@ -87,29 +87,10 @@ pub enum CallFailure {
     },
     /// The message could not be encoded, or the reply could not be decoded. This indicates a bug.
     #[error("malformed {0} message")]
-    Malformed(Operation),
+    Malformed(Procedure),
 }
 
 impl CallFailure {
-    /// Returns [`Self::NotAuthorised`], or a refusal if the procedure has no [`Operation`].
-    pub(crate) fn not_authorised(procedure: Procedure) -> Self {
-        match reported_operation(procedure) {
-            Some(operation) => Self::NotAuthorised(operation),
-            None => Self::Refused(Refusal::Rejected {
-                code: RejectionCode::NotEnrolled,
-                message: format!("this identity's role is not allowed to call {procedure}"),
-            }),
-        }
-    }
-
-    /// Returns [`Self::Malformed`], or a refusal if the procedure has no [`Operation`].
-    pub(crate) fn malformed(procedure: Procedure) -> Self {
-        match reported_operation(procedure) {
-            Some(operation) => Self::Malformed(operation),
-            None => Self::Refused(Refusal::Malformed(procedure.to_string())),
-        }
-    }
-
     /// Describes the failure of a read-only call to the node at `address`. Such a call changes
     /// nothing, so the text never says that the outcome is unknown.
     pub fn of_question(&self, address: &str) -> String {
@@ -134,15 +115,6 @@ impl CallFailure {
             Self::Refused(Refusal::Rejected { code, .. }) => Some(code),
             _ => None,
         }
-    }
-}
-
-/// Returns the operation that a [`CallFailure`] names for a procedure. A failure to send blocks
-/// must not look like a refusal, because a backend drops refused records.
-fn reported_operation(procedure: Procedure) -> Option<Operation> {
-    match procedure {
-        Procedure::AppendBlocks | Procedure::AppendRanked => Some(Operation::AppendRecords),
-        _ => procedure.operation(),
     }
 }
 
@@ -389,7 +361,7 @@ impl Cluster {
             match answer {
                 (address, Ok((_, reply))) => {
                     let description: ClusterDescription = codec::decode(&reply).map_err(|_| {
-                        Attempt::Failed(CallFailure::Malformed(Operation::Directory))
+                        Attempt::Failed(CallFailure::Malformed(Procedure::Directory))
                     })?;
 
                     // A new vault knows no group until it has joined. Callers would conclude that
@@ -408,7 +380,7 @@ impl Cluster {
                     why = format!("{address} knows no leader");
                 }
                 (_, Err(AskError::Call(CallError::NotAuthorised))) => {
-                    let failure = CallFailure::NotAuthorised(Operation::Directory);
+                    let failure = CallFailure::NotAuthorised(Procedure::Directory);
                     return Err(Attempt::Failed(failure));
                 }
                 (address, Err(error)) => why = error.with_address(address),
@@ -442,7 +414,7 @@ impl Cluster {
     pub async fn call<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         shard: Option<ShardId>,
-        operation: Operation,
+        operation: Procedure,
         request: &Request,
     ) -> Result<Reply, CallFailure> {
         self.call_waiting(shard, operation, request, Duration::ZERO)
@@ -457,11 +429,11 @@ impl Cluster {
     pub async fn call_waiting<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         shard: Option<ShardId>,
-        operation: Operation,
+        operation: Procedure,
         request: &Request,
         wait: Duration,
     ) -> Result<Reply, CallFailure> {
-        let call = Call::new(operation.into());
+        let call = Call::new(operation);
         let (_, reply) = self.ask_with_name(shard, call, request, wait).await?;
         Ok(reply)
     }
@@ -520,7 +492,7 @@ impl Cluster {
     pub async fn call_node<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         address: &str,
-        operation: Operation,
+        operation: Procedure,
         request: Option<&Request>,
     ) -> Result<Reply, CallFailure> {
         self.call_node_within(address, operation, request, ATTEMPT_TIMEOUT)
@@ -534,11 +506,10 @@ impl Cluster {
     pub async fn call_node_within<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         address: &str,
-        operation: Operation,
+        procedure: Procedure,
         request: Option<&Request>,
         deadline: Duration,
     ) -> Result<Reply, CallFailure> {
-        let procedure = operation.into();
         let payload = match request {
             Some(request) => encode_request(procedure, request)?,
             None => Bytes::new(),
@@ -616,14 +587,14 @@ impl Cluster {
             AskError::Call(CallError::Refused { message, .. }) => {
                 match codec::decode::<Refusal>(&message) {
                     Ok(refusal) => refusal,
-                    Err(_) => return Attempt::Failed(CallFailure::malformed(procedure)),
+                    Err(_) => return Attempt::Failed(CallFailure::Malformed(procedure)),
                 }
             }
             AskError::Call(CallError::NotAuthorised) => {
-                return Attempt::Failed(CallFailure::not_authorised(procedure));
+                return Attempt::Failed(CallFailure::NotAuthorised(procedure));
             }
             AskError::Call(CallError::TooLarge { .. }) => {
-                return Attempt::Failed(CallFailure::malformed(procedure));
+                return Attempt::Failed(CallFailure::Malformed(procedure));
             }
             // A vault of an earlier release does not know the operation. It answers this way even
             // if it is no longer the leader, so look up the leader again.
@@ -917,14 +888,14 @@ fn encode_request<Request: Serialize>(
 ) -> Result<Bytes, CallFailure> {
     codec::encode(request)
         .map(Bytes::from)
-        .map_err(|_| CallFailure::malformed(procedure))
+        .map_err(|_| CallFailure::Malformed(procedure))
 }
 
 fn decode_reply<Reply: DeserializeOwned>(
     procedure: Procedure,
     reply: &Bytes,
 ) -> Result<Reply, CallFailure> {
-    codec::decode(reply).map_err(|_| CallFailure::malformed(procedure))
+    codec::decode(reply).map_err(|_| CallFailure::Malformed(procedure))
 }
 
 /// Returns the addresses of a group's voters.
@@ -946,12 +917,12 @@ impl AskError {
     /// Converts the error of a single call to the node at `address` into the caller's failure.
     fn into_failure(self, procedure: Procedure, address: &str) -> CallFailure {
         match self {
-            Self::Call(CallError::NotAuthorised) => CallFailure::not_authorised(procedure),
+            Self::Call(CallError::NotAuthorised) => CallFailure::NotAuthorised(procedure),
             Self::Call(CallError::NotServed) => {
                 CallFailure::Refused(calls::unknown_code(procedure))
             }
             Self::Call(CallError::Refused { message, .. }) => codec::decode(&message)
-                .map_or(CallFailure::malformed(procedure), CallFailure::Refused),
+                .map_or(CallFailure::Malformed(procedure), CallFailure::Refused),
             error => CallFailure::Deadline {
                 outcome_unknown: error.is_outcome_unknown(),
                 last: error.with_address(address),

@@ -5,7 +5,7 @@ use bailiwick_api::order::{ReadFilePart, ReadFiles, ReadOrder};
 use bailiwick_api::request::ReadRequest;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{FILE_PART_BYTES, FILE_PARTS_BYTES, SealedFile};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use bytes::Bytes;
 use futures::FutureExt;
@@ -42,7 +42,7 @@ pub fn check_is_request(view: RequestView, request: RequestId) -> Result<Request
         return Ok(view);
     }
     tracing::error!(%request, "alarm: a vault has returned another request");
-    Err(CallFailure::Malformed(Operation::ReadRequest))
+    Err(CallFailure::Malformed(Procedure::ReadRequest))
 }
 
 /// Reads one request like [`read_request`], but returns `None` if the request does not exist.

@@ -91,7 +91,7 @@ async fn describe(cluster: &Cluster) -> Result<(Name, Bytes), CallFailure> {
     let mut description = cluster.describe().await?;
     description.nodes.clear();
     let reply =
-        codec::encode(&description).map_err(|_| CallFailure::malformed(Procedure::Directory))?;
+        codec::encode(&description).map_err(|_| CallFailure::Malformed(Procedure::Directory))?;
     Ok((cluster.tls().identity().id.clone(), reply.into()))
 }
 
@@ -109,7 +109,7 @@ pub(crate) async fn call(
     match proxy(call).await {
         ProxiedReply::Answered(name, reply) => Ok((name, reply)),
         ProxiedReply::Refused(refusal) => Err(CallFailure::Refused(refusal)),
-        ProxiedReply::NotAuthorised => Err(CallFailure::not_authorised(procedure)),
+        ProxiedReply::NotAuthorised => Err(CallFailure::NotAuthorised(procedure)),
         ProxiedReply::Unanswered {
             outcome_unknown,
             last,
@@ -117,6 +117,6 @@ pub(crate) async fn call(
             outcome_unknown,
             last,
         }),
-        ProxiedReply::Malformed => Err(CallFailure::malformed(procedure)),
+        ProxiedReply::Malformed => Err(CallFailure::Malformed(procedure)),
     }
 }

@@ -12,7 +12,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::RootStatus;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, RejectionCode, ShardId};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;
@@ -65,7 +65,7 @@ impl Cluster {
     pub fn call_signed<'a, Request, Reply>(
         &'a self,
         shard: ShardId,
-        operation: Operation,
+        operation: Procedure,
         request: Request,
         action: Action,
     ) -> BoxFuture<'a, Result<Reply, CallFailure>>
@@ -73,7 +73,7 @@ impl Cluster {
         Request: Serialize + Send + 'a,
         Reply: DeserializeOwned + Send + 'a,
     {
-        self.ask_signed(shard, SignedCall::new(operation.into()), request, action)
+        self.ask_signed(shard, SignedCall::new(operation), request, action)
     }
 
     /// Works like [`Cluster::call_signed`], but checks the types of the request and the reply.

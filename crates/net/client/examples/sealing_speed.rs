@@ -21,7 +21,7 @@ use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::record::{PhoneRecord, Plaintext};
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::RecordToSeal;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{RecordId, SubjectPseudonym};
 use support::{Vault, World, answer, cluster, directory, home, name};
 use tokio::net::TcpListener;
@@ -44,10 +44,10 @@ async fn vault(world: &World) -> Vault {
     let own = listener.local_addr().expect("bound").to_string();
     let certificates = world.certificates();
     let script = move |operation, _: &bytes::Bytes| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::OpenSession => answer(&Accepted),
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::OpenSession => answer(&Accepted),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
         _ => answer(&RecordsStored::default()),
     };
     Vault::on(listener, script)

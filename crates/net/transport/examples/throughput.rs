@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bailiwick_transport::{
-    ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server, ServerOptions,
+    ConnectOptions, Connection, ExpectedPeer, Handler, Procedure, Refusal, Server, ServerOptions,
     StreamReceiver, StreamSender, TlsFiles, TlsIdentity,
 };
 use bailiwick_types::Identity;
@@ -28,7 +28,7 @@ impl Handler for Sink {
     fn call(
         &self,
         _peer: Arc<Identity>,
-        _operation: Operation,
+        _operation: Procedure,
         _payload: Bytes,
         _deadline: tokio::time::Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
@@ -38,7 +38,7 @@ impl Handler for Sink {
     fn stream(
         &self,
         _peer: Arc<Identity>,
-        _operation: Operation,
+        _operation: Procedure,
         _header: Bytes,
         _sender: StreamSender,
         mut receiver: StreamReceiver,
@@ -88,7 +88,7 @@ async fn calls(connection: &Connection, callers: usize, payload: usize) -> Outco
                 let mut done = 0_u64;
                 while begin.elapsed() < MEASURE {
                     connection
-                        .call(Operation::AppendBlock, payload.clone(), DEADLINE)
+                        .call(Procedure::AppendBlock, payload.clone(), DEADLINE)
                         .await?;
                     done += u64::from(Instant::now() >= begin);
                 }
@@ -109,7 +109,7 @@ async fn calls(connection: &Connection, callers: usize, payload: usize) -> Outco
 async fn stream(connection: &Connection, payload: usize) -> Outcome<f64> {
     let payload = Bytes::from(vec![7; payload]);
     let (mut sender, mut receiver) = connection
-        .open(Operation::AppendBlock, Bytes::new())
+        .open(Procedure::AppendBlock, Bytes::new())
         .await?;
     let begin = Instant::now();
     let mut sent = 0_usize;

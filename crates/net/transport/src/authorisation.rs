@@ -70,6 +70,6 @@ pub(crate) const LOG_READERS: &[PeerRole] = &[
 ];
 
 /// Returns whether a peer with this role may call this operation.
-pub fn allowed(role: PeerRole, operation: impl Into<Procedure>) -> bool {
-    operation.into().callers().contains(&role)
+pub fn allowed(role: PeerRole, operation: Procedure) -> bool {
+    operation.callers().contains(&role)
 }

@@ -29,7 +29,7 @@ use crate::limits::{
     CALLS_WAITING, CERTIFICATE_NOTICE, FRAME_BYTES, HEADER_BYTES, HELLO_BYTES,
     STREAMS_PER_CONNECTION,
 };
-use crate::operation::{Operation, Procedure};
+use crate::operation::Procedure;
 use crate::peer::{ExpectedPeer, peer_identity};
 use crate::relay;
 use crate::stream::{StreamReceiver, StreamSender, StreamState};
@@ -213,16 +213,6 @@ impl Connection {
     /// Returns a [`CallError`]. Check [`CallError::outcome_unknown`] before retrying.
     pub fn call(
         &self,
-        operation: impl Into<Procedure>,
-        payload: Bytes,
-        deadline: Duration,
-    ) -> BoxFuture<'_, Reply> {
-        self.call_procedure(operation.into(), payload, deadline)
-    }
-
-    /// The body of [`Connection::call`]. It is not generic, so that it is compiled only once.
-    fn call_procedure(
-        &self,
         procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
@@ -266,7 +256,7 @@ impl Connection {
     /// [`CallError::TooLarge`], [`CallError::NotSent`] or [`CallError::Busy`].
     pub fn open(
         &self,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
     ) -> BoxFuture<'_, Result<(StreamSender, StreamReceiver), CallError>> {
         Box::pin(async move {

@@ -50,7 +50,7 @@ pub use frame::Hello;
 #[cfg(feature = "full")]
 pub use in_memory::open_in_memory;
 pub use list_exchange::{ExchangeError, exchange_lists, read_lists};
-pub use operation::{Operation, Procedure};
+pub use operation::Procedure;
 pub use peer::{ExpectedPeer, IdentityError, peer_identity};
 pub use pool::{Pool, PoolOptions, Purpose};
 pub use revocations::RevocationList;

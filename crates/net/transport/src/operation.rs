@@ -3,9 +3,6 @@
 //!
 //! Codes are never reused. Related operations share the code's high byte, which leaves room for
 //! more.
-//!
-//! [`Procedure`] lists every operation. [`Operation`] lists only those of release 1.0.0, because
-//! other programs may match on it exhaustively.
 
 use std::fmt;
 
@@ -21,57 +18,12 @@ use PeerRole::{
     Reviewer, Vault,
 };
 
-/// Declares the operations, each as `Name = code, "name", allowed callers => serving role`. Those
-/// after `@later` get no variant in [`Operation`].
-macro_rules! operations {
-    (
-        $($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $callers:expr => $served:ident;)*
-        @later $($later:tt)*
-    ) => {
-        /// An operation that one process of the cluster can call on another. This list no longer
-        /// grows: new operations are only in [`Procedure`].
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[repr(u16)]
-        pub enum Operation {
-            $($(#[$doc])* $name = $code,)*
-        }
-
-        impl Operation {
-            /// All operations.
-            pub const ALL: &[Self] = &[$(Self::$name,)*];
-
-            /// Returns the operation with this wire code, or `None` if the code is unknown.
-            pub fn from_code(code: u16) -> Option<Self> {
-                match code {
-                    $($code => Some(Self::$name),)*
-                    _ => None,
-                }
-            }
-        }
-
-        impl From<Operation> for Procedure {
-            fn from(operation: Operation) -> Self {
-                match operation {
-                    $(Operation::$name => Self::$name,)*
-                }
-            }
-        }
-
-        procedures! {
-            $($(#[$doc])* $name = $code, $text, $callers => $served;)*
-            $($later)*
-        }
-    };
-}
-
-/// Declares [`Procedure`] from the lines of `operations!`.
+/// Declares [`Procedure`] from lines of the form `Name = code, "name", callers => serving role`.
 macro_rules! procedures {
     ($($(#[$doc:meta])* $name:ident = $code:literal, $text:literal, $callers:expr => $served:ident;)*) => {
-        /// An operation that one process of the cluster can call on another. Unlike [`Operation`],
-        /// this list may grow.
+        /// An operation that one process of the cluster can call on another.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u16)]
-        #[non_exhaustive]
         pub enum Procedure {
             $($(#[$doc])* $name = $code,)*
         }
@@ -112,7 +64,7 @@ macro_rules! procedures {
     };
 }
 
-operations! {
+procedures! {
     /// Raft: append entries, and heartbeats.
     RaftAppend = 0x0100, "raft-append", VAULTS => Vault;
     /// Raft: request a vote.
@@ -399,7 +351,6 @@ operations! {
     UseDesk = 0x0a00, "use-desk", &[Backend, Intake, Recipient] => Intake;
 
     // Add new operations below this marker.
-    @later
     /// Append a block together with ranks, by which vaults order an account's events within a
     /// minute.
     AppendRanked = 0x0320, "append-ranked", EDGES => Vault;
@@ -572,38 +523,9 @@ impl Procedure {
     pub fn code(self) -> u16 {
         self as u16
     }
-
-    /// Returns the same operation as an [`Operation`], or `None` if it was added after that list
-    /// was closed.
-    pub fn operation(self) -> Option<Operation> {
-        Operation::from_code(self.code())
-    }
 }
 
 impl fmt::Display for Procedure {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.as_str())
-    }
-}
-
-impl Operation {
-    /// Returns the operation's name, as used in log messages and metrics.
-    pub fn as_str(self) -> &'static str {
-        Procedure::from(self).as_str()
-    }
-
-    /// Returns the role of the processes that serve this operation.
-    pub fn served_by(self) -> PeerRole {
-        Procedure::from(self).served_by()
-    }
-
-    /// Returns the operation's code on the wire.
-    pub fn code(self) -> u16 {
-        self as u16
-    }
-}
-
-impl fmt::Display for Operation {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(self.as_str())
     }
@@ -621,10 +543,7 @@ mod tests {
             assert_eq!(Procedure::from_code(procedure.code()), Some(*procedure));
             assert!(names.insert(procedure.as_str()), "{procedure} twice");
         }
-        for operation in Operation::ALL {
-            assert_eq!(Procedure::from(*operation).operation(), Some(*operation));
-        }
-        assert_eq!(Operation::from_code(0), None);
-        assert_eq!(Operation::from_code(0xffff), None);
+        assert_eq!(Procedure::from_code(0), None);
+        assert_eq!(Procedure::from_code(0xffff), None);
     }
 }

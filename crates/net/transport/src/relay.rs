@@ -1,7 +1,7 @@
 //! Carries a connection to one vault through another, for a client that cannot reach the first
 //! directly.
 //!
-//! The client opens an [`Operation::Relay`] stream whose header is the address that it wants. The
+//! The client opens an [`Procedure::Relay`] stream whose header is the address that it wants. The
 //! relay connects there and copies bytes in both directions.
 //!
 //! # Security
@@ -16,14 +16,14 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream
 
 use crate::connection::Connection;
 use crate::limits::READ_BYTES;
-use crate::operation::Operation;
+use crate::operation::Procedure;
 use crate::stream::{StreamReceiver, StreamSender};
 
 /// Opens a byte stream to `address` through the vault at the other end of `relay`.
 pub(crate) async fn open(relay: &Connection, address: &str) -> io::Result<DuplexStream> {
     let header = Bytes::copy_from_slice(address.as_bytes());
     let (sender, receiver) = relay
-        .open(Operation::Relay, header)
+        .open(Procedure::Relay, header)
         .await
         .map_err(io::Error::other)?;
     let (near, far) = duplex(READ_BYTES);

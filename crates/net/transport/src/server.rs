@@ -25,7 +25,7 @@ use crate::error::Refusal;
 use crate::frame::{ErrorClass, Frame, FrameError, Hello, Kind, error_frame};
 use crate::limits::{HEADER_BYTES, HELLO_BYTES};
 use crate::list_exchange;
-use crate::operation::{Operation, Procedure};
+use crate::operation::Procedure;
 use crate::session;
 use crate::stream::{StreamReceiver, StreamSender};
 use crate::tls::{ALPN_FRAMES, TlsIdentity};
@@ -40,32 +40,17 @@ pub trait Handler: Send + Sync + 'static {
     fn call(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>>;
-
-    /// Answers one call, which may have no variant in [`Operation`]. The server calls this method.
-    /// By default it forwards to [`Handler::call`], and refuses later operations with code 0.
-    fn call_procedure(
-        &self,
-        peer: Arc<Identity>,
-        procedure: Procedure,
-        payload: Bytes,
-        deadline: Instant,
-    ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
-        match procedure.operation() {
-            Some(operation) => self.call(peer, operation, payload, deadline),
-            None => Box::pin(std::future::ready(Err(Refusal::new(0, Bytes::new())))),
-        }
-    }
 
     /// Serves one stream. Returning ends both directions. The future is dropped if the peer aborts
     /// the stream or the connection closes.
     fn stream(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,

@@ -26,7 +26,7 @@ use crate::limits::{
     CALL_BYTES_PER_CONNECTION, DEADLINE_CEILING, FRAME_BYTES, SNAPSHOT_AGE, SNAPSHOT_CHECK_PERIOD,
     STREAMS_PER_CONNECTION,
 };
-use crate::operation::{Operation, Procedure};
+use crate::operation::Procedure;
 use crate::server::{Context, Place, Reader, Writer};
 use crate::stream::StreamState;
 use crate::validity::{NoLongerValid, Validity};
@@ -235,7 +235,7 @@ impl Session {
             let run = async {
                 context
                     .handler
-                    .call_procedure(peer, operation, frame.payload, deadline)
+                    .call(peer, operation, frame.payload, deadline)
                     .await
             };
             let ended = timeout_at(deadline, AssertUnwindSafe(run).catch_unwind()).await;
@@ -263,9 +263,7 @@ impl Session {
 
     async fn open(&self, frame: Frame) -> Result<(), StreamFrameError> {
         let id = frame.stream;
-        let authorised = self
-            .authorise(frame.operation)
-            .and_then(|procedure| procedure.operation().ok_or(NOT_SERVED));
+        let authorised = self.authorise(frame.operation);
         let operation = match authorised {
             Ok(operation) => operation,
             Err(refused) => {
@@ -296,7 +294,7 @@ impl Session {
         let context = self.context.clone();
         let peer = self.peer.clone();
         let link = self.link.clone();
-        let snapshot = (operation == Operation::RaftSnapshot).then(|| self.snapshots.clone());
+        let snapshot = (operation == Procedure::RaftSnapshot).then(|| self.snapshots.clone());
         self.spawn(snapshot, async move {
             context.counters.count_call();
             let run = async {

@@ -272,7 +272,7 @@ mod tests {
 
     #[test]
     fn no_certificate_passes_for_a_person() {
-        let operation = bailiwick_transport::Operation::UseDesk;
+        let operation = bailiwick_transport::Procedure::UseDesk;
         assert!(!bailiwick_transport::allowed(PERSON, operation));
     }
 

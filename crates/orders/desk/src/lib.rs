@@ -101,7 +101,7 @@ use bailiwick_policy::Policy;
 use bailiwick_service::http;
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_transport::{Procedure, TlsIdentity};
 use bailiwick_types::{Jurisdiction, Name, PeerRole};
 use futures::future::BoxFuture;
 use hkdf::Hkdf;
@@ -300,7 +300,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
         reporting::start(current.clone(), current.get().cluster.clone(), stop.clone());
         tracing::info!(name = %config.name, listen = config.listen, "desk is up");
-        http::serve(listener, tls, Operation::UseDesk, router, stop).await;
+        http::serve(listener, tls, Procedure::UseDesk, router, stop).await;
         Ok(())
     })
 }

@@ -317,7 +317,7 @@ impl Host {
     pub fn ask(
         &self,
         to: NodeId,
-        procedure: impl Into<Procedure>,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, AskError>> {
@@ -334,11 +334,10 @@ impl Host {
         &self,
         group: GroupId,
         to: NodeId,
-        procedure: impl Into<Procedure>,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, AskError>> {
-        let procedure = procedure.into();
         Box::pin(async move {
             self.links
                 .call(group, to, procedure, payload, deadline)

@@ -56,7 +56,7 @@ use bailiwick_daemon::{disk_space, files, process, reporting, revocations, servi
 use bailiwick_envelope::{HashTag, MacTag, SigningKey, hash, mac};
 use bailiwick_service::http;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_transport::{Operation, TlsIdentity};
+use bailiwick_transport::{Procedure, TlsIdentity};
 use bailiwick_types::{Category, Jurisdiction, Name, PeerRole};
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
@@ -158,7 +158,7 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
             stop.clone()
                 .run_until_cancelled_owned(reload::run(edge, routes)),
         );
-        http::serve(listener, tls, Operation::PutRecords, router, stop).await;
+        http::serve(listener, tls, Procedure::PutRecords, router, stop).await;
         Ok(())
     })
 }

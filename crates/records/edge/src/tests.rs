@@ -115,16 +115,6 @@ fn on_the_wire(refusal: &Refusal) -> bailiwick_transport::Refusal {
 impl Handler for MockVault {
     fn call(
         &self,
-        peer: Arc<Identity>,
-        operation: Operation,
-        payload: Bytes,
-        deadline: tokio::time::Instant,
-    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
-        self.call_procedure(peer, operation.into(), payload, deadline)
-    }
-
-    fn call_procedure(
-        &self,
         _: Arc<Identity>,
         procedure: Procedure,
         payload: Bytes,
@@ -144,12 +134,12 @@ impl Handler for MockVault {
     fn stream(
         &self,
         _: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         _: Bytes,
         _: StreamSender,
         _: StreamReceiver,
     ) -> BoxFuture<'_, Result<(), bailiwick_transport::Refusal>> {
-        let refusal = on_the_wire(&unknown_operation(operation.into()));
+        let refusal = on_the_wire(&unknown_operation(operation));
         Box::pin(std::future::ready(Err(refusal)))
     }
 }

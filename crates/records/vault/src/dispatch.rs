@@ -18,7 +18,7 @@ use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_service::calls::{LIST_APPROVERS, READ_DIRECTORY, READ_HEALTH, READ_PACKED_EVIDENCE};
 use bailiwick_shard::query::{lasting_certificates, newest_certificates};
 use bailiwick_shard::{CommandBody, Proof};
-use bailiwick_transport::{Handler, Operation, Procedure, StreamReceiver, StreamSender};
+use bailiwick_transport::{Handler, Procedure, StreamReceiver, StreamSender};
 use bailiwick_types::{GroupId, Identity, NodeId, PeerRole, ShardId, codec};
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -420,16 +420,16 @@ impl Vault {
         }
     }
 
-    fn is_raft(operation: Operation) -> bool {
+    fn is_raft(operation: Procedure) -> bool {
         matches!(
             operation,
-            Operation::RaftAppend
-                | Operation::RaftVote
-                | Operation::RaftPreVote
-                | Operation::RaftSnapshot
-                | Operation::RaftTransfer
-                | Operation::RaftMember
-                | Operation::RaftDigest
+            Procedure::RaftAppend
+                | Procedure::RaftVote
+                | Procedure::RaftPreVote
+                | Procedure::RaftSnapshot
+                | Procedure::RaftTransfer
+                | Procedure::RaftMember
+                | Procedure::RaftDigest
         )
     }
 
@@ -449,26 +449,14 @@ impl Handler for Vault {
     fn call(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
-        payload: Bytes,
-        deadline: Instant,
-    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
-        self.call_procedure(peer, operation.into(), payload, deadline)
-    }
-
-    fn call_procedure(
-        &self,
-        peer: Arc<Identity>,
         procedure: Procedure,
         payload: Bytes,
         _deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
         Box::pin(async move {
-            if let Some(operation) = procedure.operation()
-                && Self::is_raft(operation)
-            {
+            if Self::is_raft(procedure) {
                 let node = self.raft_node(&peer)?;
-                return self.host.handle_call(node, operation, payload).await;
+                return self.host.handle_call(node, procedure, payload).await;
             }
 
             let answered = self
@@ -487,7 +475,7 @@ impl Handler for Vault {
     fn stream(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,
@@ -502,10 +490,10 @@ impl Handler for Vault {
             }
 
             let served = match operation {
-                Operation::AppendRecords => shared_calls::serve(self, &peer, &header, sender).await,
-                Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
-                Operation::Relay => self.relay(&peer, &header, sender, receiver).await,
-                Operation::SaveSnapshot => match decode_message(&header) {
+                Procedure::AppendRecords => shared_calls::serve(self, &peer, &header, sender).await,
+                Procedure::Attend => self.attend(&peer, &header, sender, receiver).await,
+                Procedure::Relay => self.relay(&peer, &header, sender, receiver).await,
+                Procedure::SaveSnapshot => match decode_message(&header) {
                     Ok(asked) => self.save_snapshot(&peer, asked, sender).await,
                     Err(refusal) => Err(refusal),
                 },

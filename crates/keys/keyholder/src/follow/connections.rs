@@ -17,7 +17,7 @@ use bailiwick_api::session::{CertificateList, Certificates, ListCertificates, Re
 use bailiwick_calls::calls::{self, Call};
 use bailiwick_transport::limits::STREAMS_PER_CONNECTION;
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamReceiver, StreamSender,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Procedure, StreamReceiver, StreamSender,
     TlsIdentity,
 };
 use bailiwick_types::{Name, PeerRole, ShardId, codec};
@@ -351,7 +351,7 @@ impl VaultConnections {
         let link = self.connect(&address, true).await?;
         let (sender, receiver) = link
             .connection
-            .open(Operation::Attend, header)
+            .open(Procedure::Attend, header)
             .await
             .map_err(link_error)?;
         Ok((link, sender, receiver))

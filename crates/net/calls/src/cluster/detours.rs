@@ -11,7 +11,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
-use bailiwick_transport::{CallError, Connection, ExpectedPeer, Operation, Purpose};
+use bailiwick_transport::{CallError, Connection, ExpectedPeer, Procedure, Purpose};
 use bailiwick_types::{NodeId, VaultNode};
 use bytes::Bytes;
 use tokio::time::{sleep, timeout};
@@ -57,7 +57,7 @@ impl Cluster {
             .await
             .ok()?;
         match connection
-            .call(Operation::ReadClock, Bytes::new(), CONNECT)
+            .call(Procedure::ReadClock, Bytes::new(), CONNECT)
             .await
         {
             Err(CallError::Deadline | CallError::Closed | CallError::NotSent) => None,

@@ -12,7 +12,7 @@ use std::time::Duration;
 #[cfg(feature = "full")]
 use bailiwick_api::blocks::{AppendBlocks, BlockResult};
 use bailiwick_api::blocks::{SHARED_BYTES, SHARED_CALLS, SharedReply};
-use bailiwick_transport::{CallError, Connection, Operation, Procedure, StreamError};
+use bailiwick_transport::{CallError, Connection, Procedure, StreamError};
 use bailiwick_types::{Name, codec};
 use bytes::Bytes;
 use tokio::sync::oneshot;
@@ -80,7 +80,7 @@ impl Cluster {
     ) -> Result<(Name, Vec<BlockResult>), CallFailure> {
         let procedure = Procedure::AppendBlocks;
         let payload =
-            codec::encode_exact(message).map_err(|_| CallFailure::malformed(procedure))?;
+            codec::encode_exact(message).map_err(|_| CallFailure::Malformed(procedure))?;
         let (vault, reply) = self
             .call_bytes(
                 Some(message.shard),
@@ -91,7 +91,7 @@ impl Cluster {
             .await?;
         let results: Vec<BlockResult> = decode_reply(procedure, &reply)?;
         if results.len() != message.blocks.len() {
-            return Err(CallFailure::malformed(procedure));
+            return Err(CallFailure::Malformed(procedure));
         }
 
         Ok((vault, results))
@@ -187,7 +187,7 @@ async fn exchange(
     header: Bytes,
     calls: &mut [Option<WaitingCall>],
 ) -> Result<(), CallError> {
-    let (mut sender, mut receiver) = connection.open(Operation::AppendRecords, header).await?;
+    let (mut sender, mut receiver) = connection.open(Procedure::AppendRecords, header).await?;
     // This fails if the vault has already ended the stream. The receiver then has the reason.
     let _: Result<(), StreamError> = sender.finish().await;
     while let Some(message) = receiver.recv().await? {

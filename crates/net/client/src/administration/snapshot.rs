@@ -9,7 +9,7 @@ use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::log::{LogPage, ReadLog};
 use bailiwick_api::snapshot::SaveSnapshot;
 use bailiwick_transport::{
-    CallError, ConnectOptions, Connection, ExpectedPeer, Operation, StreamError, StreamReceiver,
+    CallError, ConnectOptions, Connection, ExpectedPeer, Procedure, StreamError, StreamReceiver,
     StreamSender,
 };
 use bailiwick_types::{Jurisdiction, NodeId, ShardId, codec};
@@ -107,7 +107,7 @@ fn open_stream<'a>(
     node: Option<NodeId>,
 ) -> BoxFuture<'a, Result<OpenStream, SnapshotFailure>> {
     Box::pin(async move {
-        let operation = Operation::SaveSnapshot;
+        let operation = Procedure::SaveSnapshot;
         let header: Bytes = codec::encode(asked)
             .map_err(|_| CallFailure::Malformed(operation))?
             .into();
@@ -207,7 +207,7 @@ async fn open(
         .await
         .map_err(|error| unreachable(&error))?;
     let (sender, mut receiver) = connection
-        .open(Operation::SaveSnapshot, header)
+        .open(Procedure::SaveSnapshot, header)
         .await
         .map_err(|error| unreachable(&error))?;
     let first = tokio::time::timeout(FIRST_BYTE_TIMEOUT, receiver.recv())

@@ -67,13 +67,13 @@ impl AppendFailure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use bailiwick_transport::Operation;
+    use bailiwick_transport::Procedure;
 
     /// A backend drops a record that is refused permanently, so only a problem with the records may
     /// cause that.
     #[test]
     fn failures_unrelated_to_the_records_are_not_final() {
-        let operation = Operation::AppendRecords;
+        let operation = Procedure::AppendRecords;
         let unread = AppendFailure::from_failure(CallFailure::Malformed(operation));
         assert!(matches!(unread, AppendFailure::Unknown));
         let not_allowed = AppendFailure::from_failure(CallFailure::NotAuthorised(operation));

@@ -77,7 +77,7 @@ fn merge(pages: Vec<(Jurisdiction, Result<OfficePage, CallFailure>)>) -> Office 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use bailiwick_transport::Operation;
+    use bailiwick_transport::Procedure;
 
     #[test]
     fn a_jurisdiction_that_does_not_answer_hides_no_other() {
@@ -90,7 +90,7 @@ mod tests {
             more_panel: false,
             waiting: vec![request],
         };
-        let failure = CallFailure::NotAuthorised(Operation::OfficeQueue);
+        let failure = CallFailure::NotAuthorised(Procedure::OfficeQueue);
         let office = merge(vec![(france, Err(failure)), (germany, Ok(page))]);
         assert_eq!(office.missing, [france]);
         assert_eq!(office.waiting, BTreeSet::from([(germany, request)]));

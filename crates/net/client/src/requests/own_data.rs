@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_api::account::ReadKeptByPolicy;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_threshold::OpenedRecord;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
@@ -64,7 +64,7 @@ impl Recipient {
                         .ask_shard(shard, calls::READ_KEPT_BY_POLICY, &message)
                         .await?;
                     if answers.len() != page.len() {
-                        return Err(CallFailure::Malformed(Operation::ReadKeptByPolicy));
+                        return Err(CallFailure::Malformed(Procedure::ReadKeptByPolicy));
                     }
 
                     kept.extend(

@@ -12,7 +12,7 @@ use bailiwick_api::session::{AppendBlock, BlockStored};
 use bailiwick_client::named::{FindError, find_request};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{CallFailure, Cluster};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{NodeId, RequestId, RequestState, Timestamp};
 use tokio::net::TcpListener;
 use tokio::time::Instant;
@@ -37,7 +37,7 @@ fn stored() -> BlockStored {
 
 async fn append(cluster: &Cluster) -> Result<BlockStored, CallFailure> {
     cluster
-        .call(Some(home()), Operation::AppendBlock, &message())
+        .call(Some(home()), Procedure::AppendBlock, &message())
         .await
 }
 
@@ -47,7 +47,7 @@ async fn alone(answers: Vec<Answer>) -> Vault {
     let own = listener.local_addr().expect("bound").to_string();
     let count = AtomicUsize::new(0);
     Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         _ => {
             let at = count.fetch_add(1, Ordering::SeqCst).min(answers.len() - 1);
             answers[at].clone()
@@ -66,7 +66,7 @@ async fn a_leader_that_only_a_follower_can_reach_is_called_through_that_follower
         cut.clone(),
     ];
     let follower = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(&addresses)),
+        Procedure::Directory => answer(&directory(&addresses)),
         _ => Err(Refusal::NotLeader {
             leader: Some((NodeId(2), cut.clone())),
         }),
@@ -85,7 +85,7 @@ async fn a_vault_that_has_not_joined_does_not_hide_the_jurisdictions() {
     let new = Vault::start(move |_, _| answer(&blank)).await;
     let old = alone(Vec::new()).await;
     // Clients ask the vaults in random order, so go on until one has begun with the new vault.
-    while new.asked(Operation::Directory).is_empty() {
+    while new.asked(Procedure::Directory).is_empty() {
         let described = cluster(&[&new, &old], "edge", SOON).describe().await;
         let jurisdictions = described.expect("described").jurisdictions();
         assert_eq!(jurisdictions, [home().jurisdiction]);
@@ -106,7 +106,7 @@ async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
 
     // The directory names the follower as the only voter, so that it is always asked first.
     let follower = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         _ => Err(Refusal::NotLeader {
             leader: named.get().map(|address| (NodeId(2), address.clone())),
         }),
@@ -119,8 +119,8 @@ async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
         assert_eq!(append(&cluster).await.expect("answered"), stored());
     }
 
-    assert_eq!(follower.asked(Operation::AppendBlock).len(), 1);
-    assert_eq!(other.asked(Operation::AppendBlock).len(), 3);
+    assert_eq!(follower.asked(Procedure::AppendBlock).len(), 1);
+    assert_eq!(other.asked(Procedure::AppendBlock).len(), 3);
 }
 
 #[tokio::test]
@@ -134,7 +134,7 @@ async fn transient_failures_are_retried_with_identical_bytes() {
     .await;
     let cluster = cluster(&[&vault], "edge", SOON);
     assert_eq!(append(&cluster).await.expect("answered"), stored());
-    let asked = vault.asked(Operation::AppendBlock);
+    let asked = vault.asked(Procedure::AppendBlock);
     assert_eq!(asked.len(), 4);
     assert!(asked.iter().all(|payload| *payload == asked[0]));
 }
@@ -158,7 +158,7 @@ async fn client_leaves_a_stopped_leader_for_the_new_one() {
         let elected = led_by.clone();
         let has_stopped = AtomicBool::new(false);
         let former = Vault::on(first, move |operation, _| match operation {
-            Operation::Directory => led_by(1 + u64::from(has_stopped.load(Ordering::SeqCst))),
+            Procedure::Directory => led_by(1 + u64::from(has_stopped.load(Ordering::SeqCst))),
             _ => {
                 has_stopped.store(true, Ordering::SeqCst);
                 Err(refusal.clone())
@@ -166,13 +166,13 @@ async fn client_leaves_a_stopped_leader_for_the_new_one() {
         });
 
         let leader = Vault::on(second, move |operation, _| match operation {
-            Operation::Directory => elected(2),
+            Procedure::Directory => elected(2),
             _ => answer(&stored()),
         });
         let cluster = cluster(&[&former], "edge", SOON);
         assert_eq!(append(&cluster).await.expect("answered"), stored());
-        assert_eq!(former.asked(Operation::AppendBlock).len(), 1);
-        assert_eq!(leader.asked(Operation::AppendBlock).len(), 1);
+        assert_eq!(former.asked(Procedure::AppendBlock).len(), 1);
+        assert_eq!(leader.asked(Procedure::AppendBlock).len(), 1);
     }
 }
 
@@ -182,7 +182,7 @@ async fn a_rejection_is_final_and_keeps_its_code() {
     let cluster = cluster(&[&vault], "edge", SOON);
     let failure = append(&cluster).await.expect_err("rejected");
     assert_eq!(failure.code(), Some("block-root"));
-    assert_eq!(vault.asked(Operation::AppendBlock).len(), 1);
+    assert_eq!(vault.asked(Procedure::AppendBlock).len(), 1);
 }
 
 /// A write that timed out must be reported as unknown, never as not done. A write that was
@@ -203,7 +203,7 @@ async fn a_deadline_says_whether_anything_may_have_been_done() {
                 Err(CallFailure::Deadline { last, .. }) if last.contains("deadline") => {}
                 // The deadline passed before the vault could give its refusal.
                 Err(CallFailure::Deadline { .. })
-                    if vault.asked(Operation::AppendBlock).is_empty() => {}
+                    if vault.asked(Procedure::AppendBlock).is_empty() => {}
                 Err(CallFailure::Deadline {
                     outcome_unknown, ..
                 }) => break outcome_unknown,
@@ -234,7 +234,7 @@ async fn a_cluster_outlives_its_leader_its_seed_and_its_old_directory() {
     let third = Vault::start(|_, _| answer(&stored())).await;
     let moved = directory(&[third.address()]);
     let second = Vault::start(move |operation, _| match operation {
-        Operation::Directory => answer(&moved),
+        Procedure::Directory => answer(&moved),
         _ => Err(Refusal::NoSuchShard(home())),
     })
     .await;
@@ -243,14 +243,14 @@ async fn a_cluster_outlives_its_leader_its_seed_and_its_old_directory() {
     let own = listener.local_addr().expect("bound").to_string();
     let both = directory(&[own, second.address()]);
     let seed = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&both),
+        Procedure::Directory => answer(&both),
         _ => Err(Refusal::NotLeader { leader: None }),
     });
     let cluster = cluster(&[&seed], "edge", SOON);
     cluster.describe().await.expect("described");
     seed.stop();
     assert_eq!(append(&cluster).await.expect("answered"), stored());
-    assert_eq!(third.asked(Operation::AppendBlock).len(), 1);
+    assert_eq!(third.asked(Procedure::AppendBlock).len(), 1);
 }
 
 #[tokio::test]
@@ -263,7 +263,7 @@ async fn new_seeds_reach_a_cluster_whose_known_vaults_are_all_gone() {
     old.stop();
     cluster.set_seeds(vec![new.address()]);
     assert_eq!(append(&clone).await.expect("answered"), stored());
-    assert_eq!(new.asked(Operation::AppendBlock).len(), 1);
+    assert_eq!(new.asked(Procedure::AppendBlock).len(), 1);
 }
 
 #[tokio::test]
@@ -314,9 +314,9 @@ async fn an_unauthorised_role_fails_without_retries() {
     let cluster = cluster(&[&vault], "recipient", SOON);
     assert!(matches!(
         append(&cluster).await,
-        Err(CallFailure::NotAuthorised(Operation::AppendBlock))
+        Err(CallFailure::NotAuthorised(Procedure::AppendBlock))
     ));
-    assert!(vault.asked(Operation::AppendBlock).is_empty());
+    assert!(vault.asked(Procedure::AppendBlock).is_empty());
 }
 
 #[tokio::test]
@@ -336,7 +336,7 @@ async fn a_lookup_by_case_reference_outlasts_an_election() {
     let own = listener.local_addr().expect("bound").to_string();
     let elected = Instant::now() + Duration::from_secs(6);
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         _ if Instant::now() < elected => Err(Refusal::Unavailable),
         _ => answer(&RequestList {
             requests: Vec::new(),
@@ -373,8 +373,8 @@ async fn a_request_is_found_on_any_page_without_sending_its_reference() {
     let auditor = cluster(&[&vault], "auditor", SOON);
     let found = find_request(&auditor, &reference, None, None).await;
     assert_eq!(found.expect("found"), (place, RequestId([2; 32])));
-    assert_eq!(vault.asked(Operation::ListRequests).len(), 2);
-    assert!(vault.asked(Operation::FindNamed).is_empty());
+    assert_eq!(vault.asked(Procedure::ListRequests).len(), 2);
+    assert!(vault.asked(Procedure::FindNamed).is_empty());
 
     // A vault does not get the reference by withholding its list.
     let withheld = RequestList {
@@ -385,7 +385,7 @@ async fn a_request_is_found_on_any_page_without_sending_its_reference() {
     let auditor = cluster(&[&vault], "auditor", SOON);
     let found = find_request(&auditor, &reference, None, None).await;
     assert!(matches!(found, Err(FindError::Silent { .. })), "{found:?}");
-    assert!(vault.asked(Operation::FindNamed).is_empty());
+    assert!(vault.asked(Procedure::FindNamed).is_empty());
 }
 
 /// The leader is vault-1. Its claim to be vault-2's neighbour counts only once vault-2 has shown
@@ -410,7 +410,7 @@ async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
     append(&limited(&[&leader], SHORT))
         .await
         .expect_err("no listed voter is known");
-    assert!(leader.asked(Operation::AppendBlock).is_empty());
+    assert!(leader.asked(Procedure::AppendBlock).is_empty());
 
     append(&limited(&[&leader, &listed], SOON))
         .await

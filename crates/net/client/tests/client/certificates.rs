@@ -7,7 +7,7 @@ use bailiwick_api::session::{CertificateList, ListCertificates};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::certificates::{CertificatesError, live_certificate, read_certificates};
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::codec;
 use tokio::net::TcpListener;
 
@@ -23,8 +23,8 @@ async fn all_certificates_are_read_page_by_page() {
         let own = listener.local_addr().expect("bound").to_string();
         let shown = world.certificates();
         let vault = Vault::on(listener, move |operation, payload| match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::ListCertificates if has_pages => {
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::ListCertificates if has_pages => {
                 let list: ListCertificates = codec::decode(payload).expect("a page is asked for");
                 answer(&CertificateList {
                     valid: shown.valid.clone(),
@@ -33,8 +33,8 @@ async fn all_certificates_are_read_page_by_page() {
                     more: true,
                 })
             }
-            Operation::ListCertificates => Err(unknown_operation(operation.into())),
-            Operation::ReadCertificate => answer(&shown),
+            Procedure::ListCertificates => Err(unknown_operation(operation)),
+            Procedure::ReadCertificate => answer(&shown),
             other => panic!("{other} shows no certificates"),
         });
 
@@ -45,7 +45,7 @@ async fn all_certificates_are_read_page_by_page() {
             .expect("verified");
         assert_eq!(read.len(), 1);
 
-        let asked = [Operation::ListCertificates, Operation::ReadCertificate];
+        let asked = [Procedure::ListCertificates, Procedure::ReadCertificate];
         assert_eq!(
             asked.map(|operation| vault.asked(operation).len()),
             questions
@@ -70,9 +70,9 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ListCertificates => Err(unknown_operation(operation.into())),
-        Operation::ReadCertificate => answer(&shown),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ListCertificates => Err(unknown_operation(operation)),
+        Procedure::ReadCertificate => answer(&shown),
         other => panic!("{other} shows no certificates"),
     });
 

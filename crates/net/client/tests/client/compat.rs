@@ -7,7 +7,7 @@ use bailiwick_client::calls::{self, missing_group, unknown_operation};
 use bailiwick_client::compat::{FreezeState, read_freeze, try_log_answer};
 use bailiwick_client::intake::find_request;
 use bailiwick_client::{CallFailure, Cluster, SendError};
-use bailiwick_transport::{Operation, Procedure};
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, GroupId, NodeId, RequestId};
 use tokio::net::TcpListener;
 
@@ -31,7 +31,7 @@ async fn listen() -> (TcpListener, String) {
 async fn refusing_vault(refusal: Refusal) -> (Vault, Cluster) {
     let (listener, address) = listen().await;
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&address))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&address))),
         _ => Err(refusal.clone()),
     });
     let cluster = cluster(&[&vault], "recipient", DEADLINE);
@@ -101,23 +101,23 @@ async fn freeze_behind_old_follower(leaders_answer: Answer) -> Result<FreezeStat
         "vault-2",
         follower_listener,
         move |operation, _| match operation {
-            Operation::Directory => described.clone(),
-            Operation::ReadRequest => Err(Refusal::NotLeader {
+            Procedure::Directory => described.clone(),
+            Procedure::ReadRequest => Err(Refusal::NotLeader {
                 leader: Some((NodeId(2), leader_address.clone())),
             }),
-            _ => Err(unknown_operation(operation.into())),
+            _ => Err(unknown_operation(operation)),
         },
     );
 
     let _leader = Vault::on(leader_listener, move |operation, _| match operation {
-        Operation::Directory => described_by_leader.clone(),
-        Operation::ReadRequest => answer(&view()),
+        Procedure::Directory => described_by_leader.clone(),
+        Procedure::ReadRequest => answer(&view()),
         _ => leaders_answer.clone(),
     });
 
     let cluster = cluster(&[&follower], "recipient", DEADLINE);
     let state = read_freeze(&cluster, france(), REQUEST).await;
-    assert_eq!(follower.asked(Operation::ReadFreeze).len(), 1);
+    assert_eq!(follower.asked(Procedure::ReadFreeze).len(), 1);
     state
 }
 

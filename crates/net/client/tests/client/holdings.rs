@@ -9,7 +9,7 @@ use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::intake::Intake;
 use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, codec};
 use tokio::net::TcpListener;
 
@@ -27,10 +27,10 @@ async fn an_orders_accounts_are_looked_up_at_once() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
         let own = listener.local_addr().expect("bound").to_string();
         let vault = Vault::on(listener, move |operation, payload| match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::LookUpAccounts if is_earlier => Err(unknown_operation(operation.into())),
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::LookUpAccounts if is_earlier => Err(unknown_operation(operation)),
             // Index 2 was not asked about, so the client must ignore it.
-            Operation::LookUpAccounts => answer(&FoundAccounts { lines: vec![1, 2] }),
+            Procedure::LookUpAccounts => answer(&FoundAccounts { lines: vec![1, 2] }),
             _ => {
                 let look: LookUp = codec::decode(payload).expect("a look-up");
                 let has_record = look.list.subject == SubjectPseudonym([2; 16]);
@@ -49,6 +49,6 @@ async fn an_orders_accounts_are_looked_up_at_once() {
             .await
             .expect("an answer");
         assert_eq!(found, BTreeSet::from([1]));
-        assert_eq!(vault.asked(Operation::LookUp).len(), looks);
+        assert_eq!(vault.asked(Procedure::LookUp).len(), looks);
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bailiwick_api::log::{LogPage, ReadLog};
 use bailiwick_client::auditor::{AuditError, read_log};
 use bailiwick_client::checkpoint::{CheckpointError, VerifiedCheckpoint};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Role, codec};
 use tokio::net::TcpListener;
 
@@ -23,7 +23,7 @@ async fn log(page: impl Fn(usize, &ReadLog) -> LogPage + Send + Sync + 'static) 
     let own = listener.local_addr().expect("bound").to_string();
     let count = AtomicUsize::new(0);
     Vault::on(listener, move |operation, payload| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         _ => {
             let read: ReadLog = codec::decode(payload).expect("a read");
             answer(&page(count.fetch_add(1, Ordering::SeqCst), &read))
@@ -83,7 +83,7 @@ async fn from_a_later_leaf_all_pages_come_under_one_checkpoint() {
         .expect("believed");
     assert_eq!((read.leaves.len(), read.checkpoint.size()), (1092, 1102));
 
-    let reads = vault.asked(Operation::ReadLog);
+    let reads = vault.asked(Procedure::ReadLog);
     let from = |payload| codec::decode::<ReadLog>(payload).expect("a read").from;
     assert_eq!(
         reads.iter().filter(|payload| from(payload) == 10).count(),

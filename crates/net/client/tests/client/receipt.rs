@@ -29,7 +29,7 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{Canonical, IdentityKey, Signature, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_tlog::{MerkleTree, leaf_hash};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{
     Category, Digest, Minute, RequestState, Role, Slot, SubjectPseudonym, Timestamp, codec,
 };
@@ -455,9 +455,9 @@ async fn lagging_vault(
     };
 
     Vault::on(listener, move |operation, payload| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadRequest => answer(&view),
-        Operation::ListCertificates => {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadRequest => answer(&view),
+        Procedure::ListCertificates => {
             let shown = world.certificates();
             answer(&CertificateList {
                 valid: shown.valid,

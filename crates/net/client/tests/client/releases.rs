@@ -22,7 +22,7 @@ use bailiwick_envelope::request::{self, DisclosureRequest, Purpose};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_threshold::{DecapsulationKey, Opening};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{
     Category, Digest, Minute, RequestId, RequestState, Role, Slot, SubjectPseudonym, Timestamp,
     codec,
@@ -192,7 +192,7 @@ async fn look(
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, payload| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         _ => {
             let read: ReadLog = codec::decode(payload).expect("a read");
             answer(&world.page(&read, world.leaves.len()))
@@ -322,14 +322,14 @@ async fn opening_a_delivered_request_fails_at_once() {
     let id = shown.id;
 
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadRequest => answer(&shown),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::ReadPartials => answer(&Partials {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadRequest => answer(&shown),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::ReadPartials => answer(&Partials {
             partials: Vec::new(),
             held: 0,
         }),
-        _ => Err(unknown_operation(operation.into())),
+        _ => Err(unknown_operation(operation)),
     });
     let cluster = cluster(&[&vault], "recipient", SOON);
     let recipient = Recipient::new(cluster, world.trust(), recipient_key(5));
@@ -361,8 +361,8 @@ async fn a_delivery_is_acknowledged_later() {
         let shown = RequestView { state, ..view() };
         let id = shown.id;
         let vault = Vault::on(listener, move |operation, _| match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::ReadRequest => answer(&shown),
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::ReadRequest => answer(&shown),
             _ => answer(&Accepted),
         });
         let cluster = cluster(&[&vault], "recipient", SOON);
@@ -370,7 +370,7 @@ async fn a_delivery_is_acknowledged_later() {
             .await
             .expect("it is heard");
 
-        let acknowledged = vault.asked(Operation::AcknowledgeDelivery);
+        let acknowledged = vault.asked(Procedure::AcknowledgeDelivery);
         assert_eq!(acknowledged.len(), times, "{state}");
     }
 }
@@ -387,7 +387,7 @@ async fn a_vault_cannot_show_another_request_under_an_id() {
         }
 
         let vault = Vault::on(listener, move |operation, _| match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
             _ => answer(&shown),
         });
         let cluster = cluster(&[&vault], "recipient", SOON);

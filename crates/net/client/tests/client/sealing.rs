@@ -24,7 +24,7 @@ use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
 use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::{DecapsulationKey, RecordToSeal};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{CertificateId, RecordId, SessionId, SubjectPseudonym, codec};
 use bytes::Bytes;
 use futures::FutureExt;
@@ -57,9 +57,9 @@ impl Leader {
         let opened = Arc::new(Mutex::new(Vec::new()));
         let sessions = opened.clone();
         let vault = Vault::on(listener, move |operation, payload| match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::ReadCertificate => answer(&certificates),
-            Operation::OpenSession => {
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::ReadCertificate => answer(&certificates),
+            Procedure::OpenSession => {
                 let message: OpenSession = codec::decode(payload).expect("a header");
                 sessions
                     .lock()
@@ -67,11 +67,11 @@ impl Leader {
                     .push(message.header.id());
                 answer(&Accepted)
             }
-            Operation::SessionStatus => {
+            Procedure::SessionStatus => {
                 let at = looks.fetch_add(1, Ordering::SeqCst).min(states.len() - 1);
                 answer(&states[at])
             }
-            Operation::AppendRecords => appends(blocks.fetch_add(1, Ordering::SeqCst)),
+            Procedure::AppendRecords => appends(blocks.fetch_add(1, Ordering::SeqCst)),
             other => panic!("{other} is nothing that an edge asks"),
         });
         Self { vault, opened }
@@ -82,7 +82,7 @@ impl Leader {
     }
 
     fn blocks(&self) -> Vec<Bytes> {
-        let asked = self.vault.asked(Operation::AppendRecords);
+        let asked = self.vault.asked(Procedure::AppendRecords);
         let block = |payload: &Bytes| {
             let message: AppendRecords = codec::decode(payload).expect("a block");
             message.block
@@ -131,7 +131,7 @@ fn seal(world: &World, leader: &Leader, deadline: Duration) -> Sealing {
 
 const SOON: Duration = Duration::from_secs(10);
 
-async fn until_asked(vault: &Vault, operation: Operation, count: usize) {
+async fn until_asked(vault: &Vault, operation: Procedure, count: usize) {
     while vault.asked(operation).len() < count {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
@@ -224,7 +224,7 @@ async fn an_abandoned_call_does_not_wait_for_its_blocks_deadline() {
     .await;
     let sealing = seal(&world, &leader, Duration::from_secs(600));
     let records = vec![PreparedRecord::new(home(), address(1), 1)];
-    let abandoned = |_| until_asked(&leader.vault, Operation::AppendRecords, 1).boxed();
+    let abandoned = |_| until_asked(&leader.vault, Procedure::AppendRecords, 1).boxed();
     let call = store_until(vec![&sealing], records, abandoned);
     let results = tokio::time::timeout(SOON * 6, call).await.expect("ends");
     assert!(
@@ -364,7 +364,7 @@ async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
     );
 
     // The edge polled the second session until it was confirmed.
-    let looks = leader.vault.asked(Operation::SessionStatus);
+    let looks = leader.vault.asked(Procedure::SessionStatus);
     let looked = |payload: &Bytes| codec::decode::<ReadSession>(payload).expect("a look").sid;
     assert_eq!(
         looks.iter().map(looked).collect::<Vec<_>>(),
@@ -388,7 +388,7 @@ async fn sessions_that_ended_unused_cost_no_record() {
     let mut number = 0;
 
     // Keep sending records until the second session is open.
-    while leader.vault.asked(Operation::SessionStatus).len() < 2 {
+    while leader.vault.asked(Procedure::SessionStatus).len() < 2 {
         let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
         assert_eq!(results, [Sealed::Stored]);
         number += 1;
@@ -436,12 +436,12 @@ async fn a_vault_of_an_earlier_build_takes_the_same_block() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::OpenSession => answer(&Accepted),
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => Err(unknown_operation(operation.into())),
-        Operation::AppendBlock => answer(&BlockStored {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::OpenSession => answer(&Accepted),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::AppendRecords => Err(unknown_operation(operation)),
+        Procedure::AppendBlock => answer(&BlockStored {
             duplicates: vec![1],
         }),
         other => panic!("{other} is nothing that an edge asks"),
@@ -466,14 +466,14 @@ async fn a_period_that_has_not_begun_for_the_shard_is_waited_for() {
     let own = listener.local_addr().expect("bound").to_string();
     let opened = AtomicUsize::new(0);
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::OpenSession => match opened.fetch_add(1, Ordering::SeqCst) {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::OpenSession => match opened.fetch_add(1, Ordering::SeqCst) {
             0 => rejected("session-period-not-now"),
             _ => answer(&Accepted),
         },
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => stored(),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
@@ -484,7 +484,7 @@ async fn a_period_that_has_not_begun_for_the_shard_is_waited_for() {
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
-    assert_eq!(vault.asked(Operation::OpenSession).len(), 2);
+    assert_eq!(vault.asked(Procedure::OpenSession).len(), 2);
 }
 
 /// Once an edge has sealed under a key period, it never seals under an earlier one, however fresh
@@ -555,9 +555,9 @@ async fn a_refused_period_does_not_raise_the_high_water_mark() {
     let mark = high_water.clone();
     let seen = marks.clone();
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::OpenSession => {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::OpenSession => {
             let mut seen = seen.lock().expect("not poisoned");
             seen.push(mark.mark(france()));
             match seen.len() {
@@ -565,8 +565,8 @@ async fn a_refused_period_does_not_raise_the_high_water_mark() {
                 _ => answer(&Accepted),
             }
         }
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => stored(),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
@@ -637,7 +637,7 @@ async fn an_edge_rejects_unverified_key_certificates() {
         // The client either fails, or asks again in the hope of a better checkpoint.
         tokio::select! {
             live = live_certificate(&cluster, &trust, france(), now) => assert!(live.is_err(), "{what}"),
-            () = until_asked(&leader.vault, Operation::ReadCertificate, 2) => {}
+            () = until_asked(&leader.vault, Procedure::ReadCertificate, 2) => {}
         }
         assert!(leader.opened().is_empty(), "{what}");
     }
@@ -752,8 +752,8 @@ async fn a_disk_that_is_too_full_for_a_session_is_named() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
         _ => Err(Refusal::Overloaded),
     });
     vault.fill_disk();
@@ -778,13 +778,13 @@ async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {
         keeps_numbers_in_use: true,
     };
     let vault = Vault::with_policy("vault", listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadRetention => answer(&Some(terms)),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::ReadLastingCertificates => lasting.clone(),
-        Operation::OpenSession => answer(&Accepted),
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => stored(),
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadRetention => answer(&Some(terms)),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::ReadLastingCertificates => lasting.clone(),
+        Procedure::OpenSession => answer(&Accepted),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 

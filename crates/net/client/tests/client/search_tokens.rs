@@ -14,7 +14,7 @@ use bailiwick_client::normalise::ContentTag;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
 use bailiwick_envelope::session_state::SessionState;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Category, SubjectPseudonym, codec};
 use bytes::Bytes;
 use tokio::net::TcpListener;
@@ -43,18 +43,18 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
     let is_upgraded = Arc::new(AtomicBool::new(false));
     let takes_tokens = is_upgraded.clone();
     let vault = Vault::on(listener, move |operation, _| match operation {
-        Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Operation::ReadCertificate => answer(&certificates),
-        Operation::OpenSession => answer(&Accepted),
-        Operation::SessionStatus => answer(&SessionState::Confirmed),
-        Operation::AppendRecords => answer(&RecordsStored::default()),
-        Operation::SearchSupport | Operation::AppendSearchable
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::OpenSession => answer(&Accepted),
+        Procedure::SessionStatus => answer(&SessionState::Confirmed),
+        Procedure::AppendRecords => answer(&RecordsStored::default()),
+        Procedure::SearchSupport | Procedure::AppendSearchable
             if !takes_tokens.load(Ordering::SeqCst) =>
         {
-            Err(unknown_operation(operation.into()))
+            Err(unknown_operation(operation))
         }
-        Operation::SearchSupport => answer(&SearchSupport { is_supported: true }),
-        Operation::AppendSearchable => answer(&RecordsStored::default()),
+        Procedure::SearchSupport => answer(&SearchSupport { is_supported: true }),
+        Procedure::AppendSearchable => answer(&RecordsStored::default()),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
@@ -75,12 +75,12 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
     };
 
     put(0).await;
-    assert!(vault.asked(Operation::AppendSearchable).is_empty());
+    assert!(vault.asked(Procedure::AppendSearchable).is_empty());
 
     is_upgraded.store(true, Ordering::SeqCst);
     let mut number = 0;
     let upgraded = async {
-        while vault.asked(Operation::AppendSearchable).is_empty() {
+        while vault.asked(Procedure::AppendSearchable).is_empty() {
             number += 1;
             put(number).await;
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -90,13 +90,13 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
         .await
         .expect("an edge asks again whether tokens are taken");
 
-    let blocks = vault.asked(Operation::AppendSearchable);
+    let blocks = vault.asked(Procedure::AppendSearchable);
     let message: AppendSearchable = codec::decode(&blocks[0]).expect("a block");
     assert!(last_of(&message.block).search_token().is_some());
 
     is_upgraded.store(false, Ordering::SeqCst);
     put(number + 1).await;
-    let blocks = vault.asked(Operation::AppendRecords);
+    let blocks = vault.asked(Procedure::AppendRecords);
     let message: AppendRecords = codec::decode(&blocks[blocks.len() - 1]).expect("a block");
     let stored = last_of(&message.block);
     assert_eq!(stored.record, record(number + 1).record);

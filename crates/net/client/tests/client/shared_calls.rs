@@ -11,8 +11,7 @@ use bailiwick_api::session::RecordsStored;
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions, SendError};
 use bailiwick_transport::{
-    Handler, Operation, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver,
-    StreamSender,
+    Handler, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
 };
 use bailiwick_types::{GroupId, Identity, NodeId, ShardId, codec};
 use bytes::Bytes;
@@ -73,22 +72,12 @@ impl Handler for MockVault {
     fn call(
         &self,
         _peer: Arc<Identity>,
-        _operation: Operation,
-        _payload: Bytes,
-        _deadline: Instant,
-    ) -> BoxFuture<'_, TransportResult<Bytes>> {
-        Box::pin(async { Ok(encode(&self.description)) })
-    }
-
-    fn call_procedure(
-        &self,
-        peer: Arc<Identity>,
         procedure: Procedure,
         payload: Bytes,
-        deadline: Instant,
+        _deadline: Instant,
     ) -> BoxFuture<'_, TransportResult<Bytes>> {
-        if let Some(operation) = procedure.operation() {
-            return self.call(peer, operation, payload, deadline);
+        if procedure != Procedure::AppendBlocks {
+            return Box::pin(async { Ok(encode(&self.description)) });
         }
         let partition = partition_of(&payload);
         self.messages
@@ -105,14 +94,14 @@ impl Handler for MockVault {
     fn stream(
         &self,
         _peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         mut sender: StreamSender,
         _receiver: StreamReceiver,
     ) -> BoxFuture<'_, TransportResult<()>> {
         Box::pin(async move {
             if matches!(self.fault, Fault::NoStreams | Fault::TooOld) {
-                return refuse(&unknown_operation(operation.into()));
+                return refuse(&unknown_operation(operation));
             }
 
             let payloads: Vec<&[u8]> = codec::decode_borrowed(&header).expect("calls");

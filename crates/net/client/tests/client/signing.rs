@@ -10,7 +10,7 @@ use bailiwick_client::{Cluster, calls};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
 use bailiwick_envelope::numbers::EndingOutcome;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Minute, SubjectPseudonym, codec};
 use tokio::net::TcpListener;
 
@@ -32,8 +32,8 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
         let log = log.lock().expect("not poisoned").clone();
         let log_time = bailiwick_client::now().plus(log.lead);
         match operation {
-            Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Operation::ReadRoot => {
+            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+            Procedure::ReadRoot => {
                 let mut status = RootStatus::default();
                 status.origin = log.origin.to_owned();
                 status.log_time = log_time;
@@ -66,7 +66,7 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
 
 /// Ends a number, and returns how many commands that took.
 async fn commands_for_an_ending(vault: &Vault, edge: &Cluster) -> usize {
-    let before = vault.asked(Operation::EndNumbers).len();
+    let before = vault.asked(Procedure::EndNumbers).len();
     let endings = vec![(SubjectPseudonym(Default::default()), Minute(1))];
     let action = Action::EndNumbers(endings.clone());
     let message = EndNumbers {
@@ -75,7 +75,7 @@ async fn commands_for_an_ending(vault: &Vault, edge: &Cluster) -> usize {
     };
     let reply = edge.send_signed(home(), calls::END_NUMBERS, message, action);
     assert_eq!(reply.await.expect("ended"), [EndingOutcome::Ended]);
-    vault.asked(Operation::EndNumbers).len() - before
+    vault.asked(Procedure::EndNumbers).len() - before
 }
 
 #[tokio::test]
@@ -87,7 +87,7 @@ async fn an_ending_is_signed_at_once_until_the_log_changes() {
     let (vault, edge) = start(log.clone()).await;
     assert_eq!(commands_for_an_ending(&vault, &edge).await, 2);
     assert_eq!(commands_for_an_ending(&vault, &edge).await, 1);
-    assert_eq!(vault.asked(Operation::ReadRoot).len(), 1);
+    assert_eq!(vault.asked(Procedure::ReadRoot).len(), 1);
 
     // A restore continues the log under a new origin.
     log.lock().expect("not poisoned").origin = "bailiwick.example/fr/2";

@@ -24,8 +24,8 @@ use bailiwick_tlog::{
     Checkpoint, MerkleTree, SignedCheckpoint, cosign, leaf_hash, sign_checkpoint,
 };
 use bailiwick_transport::{
-    Handler, Operation, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver,
-    StreamSender, TlsFiles, TlsIdentity,
+    Handler, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
+    TlsFiles, TlsIdentity,
 };
 use bailiwick_types::{
     Digest, GroupId, Identity, Jurisdiction, Name, NodeId, Role, ShardId, Slot, Threshold,
@@ -83,12 +83,12 @@ pub(crate) fn rejected<T>(code: &str) -> Result<T, Refusal> {
     })
 }
 
-type Script = dyn Fn(Operation, &Bytes) -> Answer + Send + Sync;
+type Script = dyn Fn(Procedure, &Bytes) -> Answer + Send + Sync;
 
 /// A call handler that answers from a script, and records the calls that it receives.
 struct Scripted {
     script: Box<Script>,
-    asked: Mutex<Vec<(Operation, Bytes)>>,
+    asked: Mutex<Vec<(Procedure, Bytes)>>,
     /// The longest deadline that any caller has allowed for an answer.
     patience: Mutex<Duration>,
     /// The address to which the vault relays streams, regardless of the address that the caller
@@ -104,10 +104,21 @@ impl Handler for Scripted {
     fn call(
         &self,
         _peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
+        if let (Procedure::ReadRefusingGroups, Some(group)) = (operation, self.refusing.get()) {
+            let groups = codec::encode(&vec![*group]).expect("encodes");
+            return Box::pin(async move { Ok(groups.into()) });
+        }
+        if let (Procedure::AppendBlocks, Some(lists)) = (operation, self.lists.get()) {
+            let list: AppendBlocks = codec::decode(&payload).expect("blocks");
+            lists.lock().expect("not poisoned").push(list.blocks.len());
+            let results: Vec<BlockResult> = vec![Ok(RecordsStored::default()); list.blocks.len()];
+            return Box::pin(async move { Ok(codec::encode(&results).expect("encodes").into()) });
+        }
+
         Box::pin(async move {
             let given = deadline.saturating_duration_since(Instant::now());
             let mut patience = self.patience.lock().expect("not poisoned");
@@ -122,43 +133,17 @@ impl Handler for Scripted {
         })
     }
 
-    /// Refuses the operations that were added after 1.0.0 as unknown, unless it takes lists of
-    /// blocks.
-    fn call_procedure(
-        &self,
-        peer: Arc<Identity>,
-        procedure: Procedure,
-        payload: Bytes,
-        deadline: Instant,
-    ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
-        if let Some(operation) = procedure.operation() {
-            return self.call(peer, operation, payload, deadline);
-        }
-        if let (Procedure::ReadRefusingGroups, Some(group)) = (procedure, self.refusing.get()) {
-            let groups = codec::encode(&vec![*group]).expect("encodes");
-            return Box::pin(async move { Ok(groups.into()) });
-        }
-        if let (Procedure::AppendBlocks, Some(lists)) = (procedure, self.lists.get()) {
-            let list: AppendBlocks = codec::decode(&payload).expect("blocks");
-            lists.lock().expect("not poisoned").push(list.blocks.len());
-            let results: Vec<BlockResult> = vec![Ok(RecordsStored::default()); list.blocks.len()];
-            return Box::pin(async move { Ok(codec::encode(&results).expect("encodes").into()) });
-        }
-        let message = codec::encode(&unknown_operation(procedure)).expect("encodes");
-        Box::pin(async { Err(bailiwick_transport::Refusal::new(1, message)) })
-    }
-
     fn stream(
         &self,
         _peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         _header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,
     ) -> BoxFuture<'_, Result<(), bailiwick_transport::Refusal>> {
         Box::pin(async move {
-            if operation != Operation::Relay {
-                let message = codec::encode(&unknown_operation(operation.into())).expect("encodes");
+            if operation != Procedure::Relay {
+                let message = codec::encode(&unknown_operation(operation)).expect("encodes");
                 return Err(bailiwick_transport::Refusal::new(1, message));
             }
             if let Some(address) = self.relays_to.get() {
@@ -178,7 +163,7 @@ pub(crate) struct Vault {
 
 impl Vault {
     pub(crate) async fn start(
-        script: impl Fn(Operation, &Bytes) -> Answer + Send + Sync + 'static,
+        script: impl Fn(Procedure, &Bytes) -> Answer + Send + Sync + 'static,
     ) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
         Self::on(listener, script)
@@ -186,7 +171,7 @@ impl Vault {
 
     pub(crate) fn on(
         listener: TcpListener,
-        script: impl Fn(Operation, &Bytes) -> Answer + Send + Sync + 'static,
+        script: impl Fn(Procedure, &Bytes) -> Answer + Send + Sync + 'static,
     ) -> Self {
         Self::of("vault", listener, script)
     }
@@ -196,13 +181,13 @@ impl Vault {
     pub(crate) fn of(
         certificate: &str,
         listener: TcpListener,
-        script: impl Fn(Operation, &Bytes) -> Answer + Send + Sync + 'static,
+        script: impl Fn(Procedure, &Bytes) -> Answer + Send + Sync + 'static,
     ) -> Self {
         Self::with_policy(
             certificate,
             listener,
             move |operation, payload| match operation {
-                Operation::ReadRetention => Err(unknown_operation(operation.into())),
+                Procedure::ReadRetention => Err(unknown_operation(operation)),
                 _ => script(operation, payload),
             },
         )
@@ -212,7 +197,7 @@ impl Vault {
     pub(crate) fn with_policy(
         certificate: &str,
         listener: TcpListener,
-        script: impl Fn(Operation, &Bytes) -> Answer + Send + Sync + 'static,
+        script: impl Fn(Procedure, &Bytes) -> Answer + Send + Sync + 'static,
     ) -> Self {
         let scripted = Arc::new(Scripted {
             script: Box::new(script),
@@ -258,7 +243,7 @@ impl Vault {
     }
 
     /// Returns the payloads received for an operation, in order of arrival.
-    pub(crate) fn asked(&self, operation: Operation) -> Vec<Bytes> {
+    pub(crate) fn asked(&self, operation: Procedure) -> Vec<Bytes> {
         self.scripted
             .asked
             .lock()

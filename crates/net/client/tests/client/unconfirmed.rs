@@ -16,7 +16,7 @@ use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_testkit::stalls::undisturbed;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{Digest, NodeId, RejectionCode, SessionId, codec};
 use bytes::Bytes;
 use tokio::net::TcpListener;
@@ -41,15 +41,15 @@ struct Group {
 }
 
 impl Group {
-    fn answer(&mut self, operation: Operation, payload: &Bytes) -> Answer {
+    fn answer(&mut self, operation: Procedure, payload: &Bytes) -> Answer {
         match operation {
-            Operation::OpenSession => {
+            Procedure::OpenSession => {
                 let message: OpenSession = codec::decode(payload).expect("a header");
                 self.sessions.insert(message.header.id());
                 answer(&Accepted)
             }
-            Operation::SessionStatus => answer(&SessionState::Confirmed),
-            Operation::AppendRecords => {
+            Procedure::SessionStatus => answer(&SessionState::Confirmed),
+            Procedure::AppendRecords => {
                 let message: AppendRecords = codec::decode(payload).expect("a block");
                 let block = SealedBlock::from_wire(&message.block).expect("a block");
                 let place = (block.manifest.sid, block.manifest.block);
@@ -60,7 +60,7 @@ impl Group {
                 self.blocks.insert(place, block.manifest.hash());
                 answer(&RecordsStored::default())
             }
-            Operation::ConfirmSession => {
+            Procedure::ConfirmSession => {
                 let asked: ConfirmSession = codec::decode(payload).expect("a question");
                 let is_open = self.sessions.contains(&asked.sid);
                 let held = match asked.block {
@@ -106,7 +106,7 @@ fn seal_with(cluster: &Cluster, first_key: &str) -> Sealing {
 impl Voters {
     /// Starts the voters. The first acknowledges the `swallowed` operations without storing
     /// anything. The second lags for the first `behind` queries about blocks.
-    async fn start(swallowed: &'static [Operation], behind: usize, deadline: Duration) -> Self {
+    async fn start(swallowed: &'static [Procedure], behind: usize, deadline: Duration) -> Self {
         let world = World::new();
         let mut listeners = Vec::new();
         let mut addresses = Vec::new();
@@ -133,8 +133,8 @@ impl Voters {
         let stored = group.clone();
         let nowhere = Mutex::new(Group::default());
         let first = Vault::on(first, move |operation, payload| match operation {
-            Operation::Directory => answer(&described),
-            Operation::ReadCertificate => answer(&certificates),
+            Procedure::Directory => answer(&described),
+            Procedure::ReadCertificate => answer(&certificates),
             _ => {
                 let reached = if swallowed.contains(&operation) {
                     &nowhere
@@ -153,10 +153,10 @@ impl Voters {
         let questions = AtomicUsize::new(0);
         let stored = group.clone();
         let second = Vault::of("vault-2", second, move |operation, payload| {
-            let asks_for_block = operation == Operation::ConfirmSession && names_block(payload);
+            let asks_for_block = operation == Procedure::ConfirmSession && names_block(payload);
             match operation {
-                Operation::Directory => answer(&described),
-                Operation::ReadCertificate => answer(&certificates),
+                Procedure::Directory => answer(&described),
+                Procedure::ReadCertificate => answer(&certificates),
                 _ if asks_for_block && questions.fetch_add(1, Ordering::SeqCst) < behind => {
                     answer(&HeldSession::Nothing)
                 }
@@ -199,13 +199,13 @@ impl Voters {
 #[tokio::test]
 async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
     undisturbed(async || {
-        let voters = Voters::start(&[Operation::AppendRecords], 0, DEADLINE).await;
+        let voters = Voters::start(&[Procedure::AppendRecords], 0, DEADLINE).await;
         voters.put(1).await;
         voters.put(2).await;
 
-        let swallowed = voters.first.asked(Operation::AppendRecords);
+        let swallowed = voters.first.asked(Procedure::AppendRecords);
         assert_eq!(swallowed.len(), 2, "the liar was believed");
-        let sent_again = |voters: &Voters| voters.second.asked(Operation::AppendRecords);
+        let sent_again = |voters: &Voters| voters.second.asked(Procedure::AppendRecords);
         voters
             .until("they are sent again", |voters| {
                 sent_again(voters).len() == 2
@@ -218,7 +218,7 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
         // lead.
         voters.put(3).await;
         assert_eq!(sent_again(&voters).len(), 3);
-        assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
+        assert_eq!(voters.first.asked(Procedure::AppendRecords).len(), 2);
     })
     .await;
 }
@@ -226,11 +226,11 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
 #[tokio::test]
 async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
     undisturbed(async || {
-        let swallowed = &[Operation::OpenSession, Operation::AppendRecords];
+        let swallowed = &[Procedure::OpenSession, Procedure::AppendRecords];
         let voters = Voters::start(swallowed, 0, DEADLINE).await;
         voters.put(1).await;
-        assert!(voters.first.asked(Operation::AppendRecords).is_empty());
-        assert_eq!(voters.second.asked(Operation::AppendRecords).len(), 1);
+        assert!(voters.first.asked(Procedure::AppendRecords).is_empty());
+        assert_eq!(voters.second.asked(Procedure::AppendRecords).len(), 1);
         assert_eq!(voters.sealing.contradictions(), 1);
     })
     .await;
@@ -254,14 +254,14 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
         // timeout for which there was time can have lost or repeated one question.
         let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
         let timeouts = spare.as_secs() / VOTER_TIMEOUT.as_secs();
-        let questions = voters.second.asked(Operation::ConfirmSession);
+        let questions = voters.second.asked(Procedure::ConfirmSession);
         let count = questions.len() as u64;
         assert!(count.abs_diff(3) <= timeouts, "{count} questions");
 
         let about_block = questions.iter().filter(|question| names_block(question));
         assert!(about_block.count() >= 2, "it was asked again");
         assert_eq!(voters.sealing.contradictions(), 0);
-        assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+        assert!(voters.second.asked(Procedure::AppendRecords).is_empty());
     })
     .await;
 }
@@ -280,8 +280,8 @@ async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
                 voters.sealing.unconfirmed().is_zero()
             })
             .await;
-        assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
-        assert!(voters.second.asked(Operation::AppendRecords).is_empty());
+        assert_eq!(voters.first.asked(Procedure::AppendRecords).len(), 2);
+        assert!(voters.second.asked(Procedure::AppendRecords).is_empty());
         assert_eq!(reloaded.contradictions(), 1, "the loss raises the alarm");
     })
     .await;

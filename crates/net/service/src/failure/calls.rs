@@ -10,7 +10,7 @@ use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::reviewer::ReviewError;
 use bailiwick_client::{CallFailure, SendError};
 use bailiwick_daemon::failure::{Failure, FailureKind, chain};
-use bailiwick_transport::{Operation, allowed};
+use bailiwick_transport::{Procedure, allowed};
 use bailiwick_types::PeerRole;
 
 const LOST_QUORUM: &str = "If a committee's keys are gone, see docs/operators/lost-quorum.md";
@@ -101,7 +101,7 @@ impl ToFailure for CallFailure {
 
 /// Lists the roles that may call an operation. The approvers' roles are left out, because nobody
 /// runs commands with them.
-fn roles_for(operation: Operation) -> String {
+fn roles_for(operation: Procedure) -> String {
     let roles: Vec<&str> = PeerRole::ALL
         .into_iter()
         .filter(|role| role.committee().is_none() && allowed(*role, operation))
@@ -288,7 +288,7 @@ mod tests {
 
     #[test]
     fn a_refused_role_is_told_which_roles_may_call() {
-        let failure = CallFailure::NotAuthorised(Operation::ReadErasures).to_failure("no status");
+        let failure = CallFailure::NotAuthorised(Procedure::ReadErasures).to_failure("no status");
         assert_eq!(
             failure.remedy,
             "use a profile with one of these roles: operator, auditor"

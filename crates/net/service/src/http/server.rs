@@ -11,7 +11,7 @@ use bailiwick_daemon::http::{
     serve_http, wait_for_max_age_or_stop,
 };
 use bailiwick_transport::{
-    Operation, PendingHandshake, TlsIdentity, Validity, allowed, list_exchange, peer_identity,
+    PendingHandshake, Procedure, TlsIdentity, Validity, allowed, list_exchange, peer_identity,
 };
 use bailiwick_types::Identity;
 use hyper::body::Incoming;
@@ -35,7 +35,7 @@ const PING: Duration = Duration::from_secs(20);
 pub async fn serve(
     listener: TcpListener,
     tls: Arc<TlsIdentity>,
-    gate: Operation,
+    gate: Procedure,
     router: Router,
     stop: CancellationToken,
 ) {
@@ -80,7 +80,7 @@ where
 async fn serve_connection(
     stream: TcpStream,
     tls: &Arc<TlsIdentity>,
-    gate: Operation,
+    gate: Procedure,
     router: Router,
     stop: CancellationToken,
 ) {

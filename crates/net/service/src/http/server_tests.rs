@@ -84,7 +84,7 @@ async fn connect_client(lasts: Duration, stop: &CancellationToken) -> TlsStream<
         .route("/slow", get(slow));
 
     let edge = authority.issue("edge", YEAR);
-    let gate = Operation::PutRecords;
+    let gate = Procedure::PutRecords;
     tokio::spawn(serve(listener, edge, gate, router, stop.clone()));
 
     let client = authority.issue("backend", lasts);

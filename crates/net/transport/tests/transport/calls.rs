@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Hello, Operation, Pool,
-    PoolOptions, Purpose, RefusalReason, ServerOptions,
+    CallError, ConnectError, ConnectOptions, Connection, ExpectedPeer, Hello, Pool, PoolOptions,
+    Procedure, Purpose, RefusalReason, ServerOptions,
 };
 use bailiwick_types::ClusterId;
 use bailiwick_types::limits::MESSAGE_BYTES;
@@ -19,11 +19,11 @@ async fn calls_reach_the_handler_with_the_callers_identity() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     assert_eq!(client.peer(), &rig.server_tls.identity());
-    let reply = client.call(Operation::Directory, Bytes::new(), SOON).await;
+    let reply = client.call(Procedure::Directory, Bytes::new(), SOON).await;
     assert_eq!(reply, Ok(Bytes::from_static(EDGE.as_bytes())));
     let largest = Bytes::from(vec![5; MESSAGE_BYTES]);
     let reply = client
-        .call(Operation::AppendBlock, largest.clone(), SOON)
+        .call(Procedure::AppendBlock, largest.clone(), SOON)
         .await;
     assert_eq!(reply, Ok(largest));
 }
@@ -33,7 +33,7 @@ async fn refusals_are_the_handlers_own_and_their_outcome_is_known() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let refused = client
-        .call(Operation::OpenSession, Bytes::new(), SOON)
+        .call(Procedure::OpenSession, Bytes::new(), SOON)
         .await;
     let expected = CallError::Refused {
         code: 77,
@@ -48,7 +48,7 @@ async fn a_panicking_handler_harms_only_its_own_call() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let failed = client
-        .call(Operation::ReadCertificate, Bytes::new(), SOON)
+        .call(Procedure::ReadCertificate, Bytes::new(), SOON)
         .await;
     assert_eq!(failed, Err(CallError::Internal));
     assert!(CallError::Internal.outcome_unknown());
@@ -58,7 +58,7 @@ async fn a_panicking_handler_harms_only_its_own_call() {
     );
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -70,7 +70,7 @@ async fn a_handler_is_stopped_at_its_deadline_and_none_is_refused() {
     let client = rig.client(EDGE).await;
     let allowance = Duration::from_millis(100);
     let late = client
-        .call(Operation::SessionStatus, Bytes::new(), allowance)
+        .call(Procedure::SessionStatus, Bytes::new(), allowance)
         .await;
     assert_eq!(late, Err(CallError::Deadline));
     assert!(CallError::Deadline.outcome_unknown());
@@ -78,7 +78,7 @@ async fn a_handler_is_stopped_at_its_deadline_and_none_is_refused() {
     let counters = rig.server.counters();
     eventually("counted", || counters.refused(RefusalReason::Deadline) == 1).await;
     let none = client
-        .call(Operation::Directory, Bytes::new(), Duration::ZERO)
+        .call(Procedure::Directory, Bytes::new(), Duration::ZERO)
         .await;
     assert_eq!(none, Err(CallError::NoDeadline));
 }
@@ -91,14 +91,14 @@ async fn calls_overtake_each_other_and_end_unknown_when_the_server_goes() {
         let client = client.clone();
         async move {
             client
-                .call(Operation::SessionStatus, Bytes::new(), SOON)
+                .call(Procedure::SessionStatus, Bytes::new(), SOON)
                 .await
         }
     });
     eventually("the slow call runs", || rig.running() == 1).await;
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -108,7 +108,7 @@ async fn calls_overtake_each_other_and_end_unknown_when_the_server_goes() {
     assert!(CallError::Closed.outcome_unknown());
 
     client.closed().await;
-    let after = client.call(Operation::Directory, Bytes::new(), SOON).await;
+    let after = client.call(Procedure::Directory, Bytes::new(), SOON).await;
     assert_eq!(after, Err(CallError::NotSent), "known not to have run");
     eventually("nothing runs on", || rig.running() == 0).await;
 }

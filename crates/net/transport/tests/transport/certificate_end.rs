@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_testkit::stalls::undisturbed;
 use bailiwick_transport::{
-    CallError, ConnectError, ExpectedPeer, Operation, Pool, PoolOptions, Purpose, RefusalReason,
+    CallError, ConnectError, ExpectedPeer, Pool, PoolOptions, Procedure, Purpose, RefusalReason,
     ServerOptions,
 };
 use bytes::Bytes;
@@ -54,7 +54,7 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
 
         let refused = rig.dial(&edge).await;
         assert!(matches!(refused, Err(ConnectError::Handshake { .. })));
-        let called = open.call(Operation::Directory, Bytes::new(), SOON).await;
+        let called = open.call(Procedure::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "{called:?}");
 
         replace(61 * MINUTE);
@@ -113,7 +113,7 @@ async fn a_client_leaves_a_server_that_was_revoked() {
         let open = rig.dial(&tls).await.expect("not yet revoked");
         tls.reload().expect("reloads");
 
-        let called = open.call(Operation::Directory, Bytes::new(), SOON).await;
+        let called = open.call(Procedure::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "a reload that changes nothing ends nothing");
 
         rig.authority.revoke(&[server.serial], &mut client);
@@ -145,7 +145,7 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
         let old = connect().await.expect("connects");
         let running = tokio::spawn({
             let old = old.clone();
-            async move { old.call(Operation::SessionStatus, Bytes::new(), SOON).await }
+            async move { old.call(Procedure::SessionStatus, Bytes::new(), SOON).await }
         });
 
         eventually("runs", || rig.running() == 1).await;
@@ -153,11 +153,11 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
         tls.reload().expect("renewed");
 
         eventually("new calls go elsewhere", || old.is_closed()).await;
-        let late = old.call(Operation::Directory, Bytes::new(), SOON).await;
+        let late = old.call(Procedure::Directory, Bytes::new(), SOON).await;
         assert_eq!(late, Err(CallError::NotSent));
 
         let new = connect().await.expect("connects anew");
-        let called = new.call(Operation::Directory, Bytes::new(), SOON).await;
+        let called = new.call(Procedure::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "{called:?}");
 
         rig.behaviours.gate.add_permits(1);

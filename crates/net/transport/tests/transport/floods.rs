@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, ConnectError, Connection, ExpectedPeer, Operation, RefusalReason, ServerOptions,
+    CallError, ConnectError, Connection, ExpectedPeer, Procedure, RefusalReason, ServerOptions,
 };
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bytes::Bytes;
@@ -68,7 +68,7 @@ async fn closes(stream: &mut TlsStream<TcpStream>) {
 }
 
 async fn others_unaffected(client: &Connection) {
-    let called = client.call(Operation::Directory, Bytes::new(), SOON).await;
+    let called = client.call(Procedure::Directory, Bytes::new(), SOON).await;
     assert!(called.is_ok(), "{called:?}");
 }
 
@@ -105,10 +105,10 @@ async fn oversized_payloads_are_refused_before_sending() {
     let length = MESSAGE_BYTES + 1;
     let over = Bytes::from(vec![0; length]);
     let called = client
-        .call(Operation::AppendBlock, over.clone(), SOON)
+        .call(Procedure::AppendBlock, over.clone(), SOON)
         .await;
     assert_eq!(called, Err(CallError::TooLarge { length }));
-    let opened = client.open(Operation::AppendBlock, over).await;
+    let opened = client.open(Procedure::AppendBlock, over).await;
     assert!(matches!(opened, Err(CallError::TooLarge { .. })));
     others_unaffected(&client).await;
 }
@@ -194,7 +194,7 @@ fn allocated_bytes() -> usize {
 async fn malformed_frames_close_their_connection_only() {
     let rig = Rig::new(ServerOptions::default()).await;
     let honest = rig.client(EDGE).await;
-    let open = frame(5, Operation::OpenSession.code(), 4, 0, b"");
+    let open = frame(5, Procedure::OpenSession.code(), 4, 0, b"");
     let bad = [
         frame(0, 0, 1, 0, b""),
         frame(200, 0, 1, 0, b""),
@@ -202,7 +202,7 @@ async fn malformed_frames_close_their_connection_only() {
         frame(3, 0, 1, 0, b"a reply that nobody asked for"),
         frame(
             2,
-            Operation::Directory.code(),
+            Procedure::Directory.code(),
             0,
             1000,
             b"stream 0 is the connection",
@@ -227,7 +227,7 @@ async fn malformed_frames_close_their_connection_only() {
 async fn data_beyond_the_credit_closes_the_connection() {
     let rig = Rig::new(ServerOptions::default()).await;
     let mut stream = greeted(&rig).await;
-    let open = frame(5, Operation::AppendBlock.code(), 1, 0, b"");
+    let open = frame(5, Procedure::AppendBlock.code(), 1, 0, b"");
     stream.write_all(&open).await.expect("writes");
     let data = frame(6, 0, 1, 0, &vec![0; 256 * 1024]);
     for _ in 0..12 {
@@ -245,7 +245,7 @@ async fn data_beyond_the_credit_closes_the_connection() {
 async fn a_call_without_a_deadline_reaches_no_handler() {
     let rig = Rig::new(ServerOptions::default()).await;
     let mut stream = greeted(&rig).await;
-    let call = frame(2, Operation::Directory.code(), 1, 0, b"");
+    let call = frame(2, Procedure::Directory.code(), 1, 0, b"");
     stream.write_all(&call).await.expect("writes");
     let mut answer = [0; 20];
     stream.read_exact(&mut answer).await.expect("answers");
@@ -286,7 +286,7 @@ async fn slow_clients_that_trickle_a_frame_are_dropped_at_the_idle_timeout() {
     };
     let rig = Rig::new(options).await;
     let mut stream = greeted(&rig).await;
-    let slow = frame(2, Operation::Directory.code(), 1, 1000, &[0; 1000]);
+    let slow = frame(2, Procedure::Directory.code(), 1, 1000, &[0; 1000]);
     let mut unsent = slow.into_iter();
 
     for byte in unsent.by_ref() {
@@ -314,7 +314,7 @@ async fn slow_clients_that_never_read_are_dropped() {
     let honest = rig.client("spiffe://bailiwick.example/edge/honest").await;
     let mut stream = greeted(&rig).await;
     let payload = vec![0; 1 << 20];
-    let call = frame(2, Operation::AppendBlock.code(), 9, 60_000, &payload);
+    let call = frame(2, Procedure::AppendBlock.code(), 9, 60_000, &payload);
     let flood = async { while stream.write_all(&call).await.is_ok() {} };
 
     let counters = rig.server.counters();
@@ -440,7 +440,7 @@ async fn call_floods_on_one_connection_wait_and_others_are_unaffected() {
         let greedy = greedy.clone();
         calls.push(tokio::spawn(async move {
             greedy
-                .call(Operation::SessionStatus, Bytes::new(), SOON)
+                .call(Procedure::SessionStatus, Bytes::new(), SOON)
                 .await
         }));
     }

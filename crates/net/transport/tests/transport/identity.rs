@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use bailiwick_transport::{
-    ConnectError, ConnectOptions, Connection, ExpectedPeer, Operation, RefusalReason,
+    ConnectError, ConnectOptions, Connection, ExpectedPeer, Procedure, RefusalReason,
     ServerOptions, TlsError, TlsFiles, TlsIdentity,
 };
 use bailiwick_types::PeerRole;
@@ -266,10 +266,10 @@ async fn certificates_of_the_wrong_role_reach_no_handler() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client("spiffe://bailiwick.example/operator/root").await;
     for operation in [
-        Operation::RaftAppend,
-        Operation::PutPartial,
-        Operation::ReadCiphertext,
-        Operation::Decide,
+        Procedure::RaftAppend,
+        Procedure::PutPartial,
+        Procedure::ReadCiphertext,
+        Procedure::Decide,
     ] {
         assert!(client.call(operation, Bytes::new(), SOON).await.is_err());
     }
@@ -286,7 +286,7 @@ async fn a_courier_has_none_of_a_reviewers_rights() {
     for (id, calls) in [(bailiwick_types::Identity::COURIER, 0), ("dora", 1)] {
         let uri = format!("spiffe://bailiwick.example/reviewer/{id}");
         let client = rig.client(&uri).await;
-        let reply = client.call(Operation::Decide, Bytes::new(), SOON).await;
+        let reply = client.call(Procedure::Decide, Bytes::new(), SOON).await;
         assert_eq!(rig.server.counters().calls(), calls, "{id}: {reply:?}");
     }
 }

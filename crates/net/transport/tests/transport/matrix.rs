@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_transport::{CallError, Operation, Procedure, RefusalReason, ServerOptions, allowed};
+use bailiwick_transport::{CallError, Procedure, RefusalReason, ServerOptions, allowed};
 use bailiwick_types::PeerRole;
 use bytes::Bytes;
 
@@ -63,8 +63,8 @@ async fn the_server_asks_the_matrix_before_the_handler_runs() {
         };
 
         let client = rig.client(&uri).await;
-        for operation in Operation::ALL {
-            let waits = [Operation::SessionStatus, Operation::ReadCertificate];
+        for operation in Procedure::ALL {
+            let waits = [Procedure::SessionStatus, Procedure::ReadCertificate];
             let may = documented.contains(&(operation.to_string(), role.to_string()));
             if may && waits.contains(operation) {
                 continue;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, ConnectError, Operation, RefusalReason, ServerOptions, TlsError,
+    CallError, ConnectError, Procedure, RefusalReason, ServerOptions, TlsError,
 };
 use bytes::Bytes;
 use tokio::time::timeout;
@@ -40,7 +40,7 @@ async fn reload_picks_up_a_new_revocation_list_and_closes_what_it_revokes() {
     assert!(matches!(again, Err(ConnectError::Handshake { .. })));
     assert!(
         honest
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -61,7 +61,7 @@ async fn watching_picks_up_a_new_certificate_without_a_restart() {
     let client = rig.client(EDGE).await;
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -97,13 +97,13 @@ async fn connections_close_at_their_maximum_age() {
         let client = client.clone();
         async move {
             client
-                .call(Operation::SessionStatus, Bytes::new(), SOON)
+                .call(Procedure::SessionStatus, Bytes::new(), SOON)
                 .await
         }
     });
 
     eventually("told to go elsewhere", || client.is_closed()).await;
-    let late = client.call(Operation::Directory, Bytes::new(), SOON).await;
+    let late = client.call(Procedure::Directory, Bytes::new(), SOON).await;
     assert_eq!(late, Err(CallError::NotSent));
 
     rig.behaviours.gate.add_permits(1);
@@ -130,7 +130,7 @@ async fn a_snapshot_outlives_the_maximum_age() {
         .client("spiffe://bailiwick.example/vault/eu-west/2")
         .await;
     let (_sender, mut receiver) = client
-        .open(Operation::RaftSnapshot, Bytes::new())
+        .open(Procedure::RaftSnapshot, Bytes::new())
         .await
         .expect("opens");
 

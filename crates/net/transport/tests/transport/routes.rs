@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_transport::relay::copy_both_ways;
 use bailiwick_transport::{
-    ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Pool, PoolOptions, Purpose,
+    ConnectOptions, Connection, ExpectedPeer, Handler, Pool, PoolOptions, Procedure, Purpose,
     Refusal, Server, ServerOptions, StreamReceiver, StreamSender, dial,
 };
 use bailiwick_types::Identity;
@@ -58,7 +58,7 @@ impl Handler for Relay {
     fn call(
         &self,
         _: Arc<Identity>,
-        _: Operation,
+        _: Procedure,
         _: Bytes,
         _: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
@@ -68,7 +68,7 @@ impl Handler for Relay {
     fn stream(
         &self,
         _: Arc<Identity>,
-        _: Operation,
+        _: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,
@@ -120,13 +120,13 @@ async fn a_relayed_connection_is_between_its_two_ends() {
 
     // Each end sees the other's certificate, and not the relay's.
     assert_eq!(*relayed.peer(), rig.server_tls.identity());
-    let seen = relayed.call(Operation::Directory, Bytes::new(), SOON).await;
+    let seen = relayed.call(Procedure::Directory, Bytes::new(), SOON).await;
     assert_eq!(seen.expect("answers"), EDGE.as_bytes());
 
     // A message larger than the stream's window passes in both directions.
     let block = Bytes::from(vec![7; 3 << 20]);
     let echoed = relayed
-        .call(Operation::AppendBlock, block.clone(), SOON)
+        .call(Procedure::AppendBlock, block.clone(), SOON)
         .await;
     assert!(echoed.expect("answers") == block);
 

@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bailiwick_transport::limits::{STREAM_WINDOW_BYTES, STREAMS_PER_CONNECTION};
-use bailiwick_transport::{CallError, Operation, RefusalReason, ServerOptions, StreamError};
+use bailiwick_transport::{CallError, Procedure, RefusalReason, ServerOptions, StreamError};
 use bytes::Bytes;
 use tokio::time::timeout;
 
@@ -16,7 +16,7 @@ async fn messages_keep_their_order_in_both_directions() {
     let client = rig.client(EDGE).await;
     let header = Bytes::from_static(b"header");
     let (mut sender, mut receiver) = client
-        .open(Operation::SessionStatus, header.clone())
+        .open(Procedure::SessionStatus, header.clone())
         .await
         .expect("opens");
     let sending = tokio::spawn(async move {
@@ -45,7 +45,7 @@ async fn refused_streams_say_why() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let (_sender, mut receiver) = client
-        .open(Operation::ReadCertificate, Bytes::new())
+        .open(Procedure::ReadCertificate, Bytes::new())
         .await
         .expect("sent");
 
@@ -56,7 +56,7 @@ async fn refused_streams_say_why() {
     assert_eq!(receiver.recv().await, Err(StreamError::Refused(refused)));
 
     let (_sender, mut receiver) = client
-        .open(Operation::RaftSnapshot, Bytes::new())
+        .open(Procedure::RaftSnapshot, Bytes::new())
         .await
         .expect("sent");
     assert_eq!(
@@ -70,7 +70,7 @@ async fn dropping_a_half_gives_the_stream_up_and_frees_the_handler() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let (sender, receiver) = client
-        .open(Operation::OpenSession, Bytes::new())
+        .open(Procedure::OpenSession, Bytes::new())
         .await
         .expect("opens");
     eventually("the handler runs", || rig.running() == 1).await;
@@ -79,7 +79,7 @@ async fn dropping_a_half_gives_the_stream_up_and_frees_the_handler() {
     drop(receiver);
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -92,7 +92,7 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let (mut sender, _receiver) = client
-        .open(Operation::AppendBlock, Bytes::new())
+        .open(Procedure::AppendBlock, Bytes::new())
         .await
         .expect("opens");
 
@@ -116,7 +116,7 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
     // Other calls on the connection still work.
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -132,7 +132,7 @@ async fn clients_that_do_not_read_their_stream_stop_its_handler_only() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let (_sender, mut receiver) = client
-        .open(Operation::Directory, Bytes::new())
+        .open(Procedure::Directory, Bytes::new())
         .await
         .expect("opens");
 
@@ -146,7 +146,7 @@ async fn clients_that_do_not_read_their_stream_stop_its_handler_only() {
     );
     assert!(
         client
-            .call(Operation::Directory, Bytes::new(), SOON)
+            .call(Procedure::Directory, Bytes::new(), SOON)
             .await
             .is_ok()
     );
@@ -164,13 +164,13 @@ async fn stream_floods_are_refused_beyond_the_connections_limit() {
     let mut streams = Vec::new();
     for _ in 0..STREAMS_PER_CONNECTION {
         let opened = client
-            .open(Operation::OpenSession, Bytes::new())
+            .open(Procedure::OpenSession, Bytes::new())
             .await
             .expect("opens");
         streams.push(opened);
     }
 
-    let over = client.open(Operation::OpenSession, Bytes::new()).await;
+    let over = client.open(Procedure::OpenSession, Bytes::new()).await;
     assert!(matches!(over, Err(CallError::Busy)));
     assert_eq!(
         rig.server
@@ -183,7 +183,7 @@ async fn stream_floods_are_refused_beyond_the_connections_limit() {
     eventually("all handlers dropped", || rig.running() == 0).await;
     assert!(
         client
-            .open(Operation::OpenSession, Bytes::new())
+            .open(Procedure::OpenSession, Bytes::new())
             .await
             .is_ok()
     );

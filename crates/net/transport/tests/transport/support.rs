@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bailiwick_transport::{
-    ConnectError, ConnectOptions, Connection, ExpectedPeer, Handler, Operation, Refusal, Server,
+    ConnectError, ConnectOptions, Connection, ExpectedPeer, Handler, Procedure, Refusal, Server,
     ServerHandle, ServerOptions, StreamReceiver, StreamSender, TlsFiles, TlsIdentity,
 };
 use bailiwick_types::{Identity, Name};
@@ -240,20 +240,20 @@ impl Handler for TestHandler {
     fn call(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         _deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
         Box::pin(async move {
             let _running = self.enter();
             match operation {
-                Operation::Directory => Ok(Bytes::from(peer.to_string())),
-                Operation::SessionStatus => {
+                Procedure::Directory => Ok(Bytes::from(peer.to_string())),
+                Procedure::SessionStatus => {
                     self.0.gate.acquire().await.expect("open gate").forget();
                     Ok(payload)
                 }
-                Operation::OpenSession => Err(Refusal::new(77, &b"not today"[..])),
-                Operation::ReadCertificate => panic!("the handler fails on purpose"),
+                Procedure::OpenSession => Err(Refusal::new(77, &b"not today"[..])),
+                Procedure::ReadCertificate => panic!("the handler fails on purpose"),
                 _ => Ok(payload),
             }
         })
@@ -262,7 +262,7 @@ impl Handler for TestHandler {
     fn stream(
         &self,
         _peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         mut sender: StreamSender,
         mut receiver: StreamReceiver,
@@ -270,7 +270,7 @@ impl Handler for TestHandler {
         Box::pin(async move {
             let _running = self.enter();
             match operation {
-                Operation::SessionStatus => {
+                Procedure::SessionStatus => {
                     sender.send(header).await.expect("echoes the header");
                     while let Ok(Some(message)) = receiver.recv().await {
                         if sender.send(message).await.is_err() {
@@ -279,18 +279,18 @@ impl Handler for TestHandler {
                     }
                     Ok(())
                 }
-                Operation::OpenSession | Operation::RaftSnapshot => {
+                Procedure::OpenSession | Procedure::RaftSnapshot => {
                     self.0.gate.acquire().await.expect("open gate").forget();
                     Ok(())
                 }
-                Operation::AppendBlock => {
+                Procedure::AppendBlock => {
                     self.0.gate.acquire().await.expect("open gate").forget();
                     while let Ok(Some(_)) = receiver.recv().await {
                         self.0.read.fetch_add(1, Ordering::SeqCst);
                     }
                     Ok(())
                 }
-                Operation::Directory => {
+                Procedure::Directory => {
                     while sender.send(Bytes::from_static(&[7; 65_536])).await.is_ok() {
                         self.0.read.fetch_add(1, Ordering::SeqCst);
                     }

@@ -370,7 +370,7 @@ impl Inquiry {
 mod tests {
     use bailiwick_api::Refusal;
     use bailiwick_testkit::views::view_about;
-    use bailiwick_transport::Operation;
+    use bailiwick_transport::Procedure;
 
     use super::*;
     use crate::entry::tests::ORDER;
@@ -470,7 +470,7 @@ mod tests {
             code: RejectionCode::NotEnrolled,
             message: String::new(),
         });
-        let not_authorised = SendError::Failed(CallFailure::NotAuthorised(Operation::ReadOrder));
+        let not_authorised = SendError::Failed(CallFailure::NotAuthorised(Procedure::ReadOrder));
         let timeout = SendError::Failed(CallFailure::Deadline {
             outcome_unknown: false,
             last: String::new(),

@@ -13,7 +13,7 @@ use std::io;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use bailiwick_transport::{Operation, Refusal};
+use bailiwick_transport::{Procedure, Refusal};
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 use futures::StreamExt;
@@ -48,7 +48,7 @@ const COMPARISON_INDEX_LEADS: [u64; 5] = [4, 32, 256, 1024, 4096];
 /// appends blank entries to get there.
 const REACH_DEADLINE: Duration = Duration::from_secs(30);
 
-/// The payload of `Operation::RaftDigest`. New variants must be appended and never replace old
+/// The payload of `Procedure::RaftDigest`. New variants must be appended and never replace old
 /// ones, so that a node refuses a variant that it does not know.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum DigestCall {
@@ -176,12 +176,12 @@ impl Host {
 
     pub(crate) async fn ask_digests(&self, node: NodeId, call: &DigestCall) -> Option<Bytes> {
         let payload = encode(call).ok()?;
-        self.ask(node, Operation::RaftDigest, payload, ANSWER_DEADLINE)
+        self.ask(node, Procedure::RaftDigest, payload, ANSWER_DEADLINE)
             .await
             .ok()
     }
 
-    /// Serves [`Operation::RaftDigest`].
+    /// Serves [`Procedure::RaftDigest`].
     pub(crate) async fn answer_digests(
         &self,
         from: NodeId,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{GroupId, NodeId};
 use futures::future::BoxFuture;
 use openraft::async_runtime::WatchReceiver;
@@ -348,7 +348,7 @@ impl Host {
         let patience = self.timings().election_max;
         let asked = self
             .links()
-            .call(group.id, node, Operation::RaftMember, question, patience);
+            .call(group.id, node, Procedure::RaftMember, question, patience);
         let said: Presence = decode(&asked.await.ok()?).ok()?;
         group.known_members.note(node, said.member);
         Some(said)

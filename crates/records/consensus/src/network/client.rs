@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_transport::{
-    CallError, Operation, Purpose, StreamError, StreamReceiver, StreamSender,
+    CallError, Procedure, Purpose, StreamError, StreamReceiver, StreamSender,
 };
 use futures::stream::FusedStream;
 use futures::{Stream, StreamExt};
@@ -168,7 +168,7 @@ impl Peer {
 
     async fn call<T: Serialize, R: DeserializeOwned>(
         &self,
-        operation: Operation,
+        operation: Procedure,
         message: T,
         option: &RPCOption,
     ) -> Result<R, RPCError<Types>> {
@@ -194,7 +194,7 @@ impl Peer {
     /// it.
     async fn ask_for_vote(
         &self,
-        operation: Operation,
+        operation: Procedure,
         request: VoteRequest<Types>,
         option: &RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
@@ -222,7 +222,7 @@ impl Peer {
             .call(
                 self.network.target.group,
                 self.to.node(),
-                Operation::RaftAppend,
+                Procedure::RaftAppend,
                 payload,
                 deadline,
             )
@@ -325,7 +325,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.ask_for_vote(Operation::RaftVote, request, &option)
+        self.ask_for_vote(Procedure::RaftVote, request, &option)
             .await
     }
 
@@ -334,7 +334,7 @@ impl RaftNetworkV2<Types> for Peer {
         request: VoteRequest<Types>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types>, RPCError<Types>> {
-        self.ask_for_vote(Operation::RaftPreVote, request, &option)
+        self.ask_for_vote(Procedure::RaftPreVote, request, &option)
             .await
     }
 
@@ -366,7 +366,7 @@ impl RaftNetworkV2<Types> for Peer {
             to: MemberId(*request.to_node_id()),
             last_log_id: request.last_log_id().copied(),
         };
-        self.call(Operation::RaftTransfer, message, &option).await
+        self.call(Procedure::RaftTransfer, message, &option).await
     }
 }
 
@@ -419,7 +419,7 @@ impl Peer {
             .open(
                 self.network.target.group,
                 self.to.node(),
-                Operation::RaftAppend,
+                Procedure::RaftAppend,
                 header,
                 Purpose::Interactive,
                 patience,

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use bailiwick_locks::{read_lock, write_lock};
 use bailiwick_transport::{
-    CallError, ConnectError, Connection, ExpectedPeer, Operation, Pool, Procedure, Purpose,
-    StreamError, StreamReceiver, StreamSender,
+    CallError, ConnectError, Connection, ExpectedPeer, Pool, Procedure, Purpose, StreamError,
+    StreamReceiver, StreamSender,
 };
 use bailiwick_types::{GroupId, Identity, NodeId, PeerRole, Region, VaultNode};
 use bytes::Bytes;
@@ -111,7 +111,7 @@ pub(crate) trait Route: Send + Sync + 'static {
     fn open(
         &self,
         to: VaultNode,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         purpose: Purpose,
     ) -> BoxFuture<'_, Result<(StreamSender, StreamReceiver), LinkError>>;
@@ -167,7 +167,7 @@ impl Route for Connections {
     fn open(
         &self,
         to: VaultNode,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         purpose: Purpose,
     ) -> BoxFuture<'_, Result<(StreamSender, StreamReceiver), LinkError>> {
@@ -292,12 +292,12 @@ impl Links {
         &self,
         group: GroupId,
         to: NodeId,
-        procedure: impl Into<Procedure>,
+        procedure: Procedure,
         payload: Bytes,
         deadline: Duration,
     ) -> Result<Bytes, LinkError> {
         let to = self.peer_in(group, to)?;
-        let call = self.route.call(to, procedure.into(), payload, deadline);
+        let call = self.route.call(to, procedure, payload, deadline);
         tokio::time::timeout(deadline, call)
             .await
             .map_err(|_| LinkError::Timeout)?
@@ -308,7 +308,7 @@ impl Links {
         &self,
         group: GroupId,
         to: NodeId,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         purpose: Purpose,
         deadline: Duration,

@@ -9,7 +9,7 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex};
 
 use bailiwick_locks::lock;
-use bailiwick_transport::{Operation, Refusal, StreamReceiver, StreamSender};
+use bailiwick_transport::{Procedure, Refusal, StreamReceiver, StreamSender};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{NodeId, Timestamp};
 use bytes::Bytes;
@@ -71,16 +71,16 @@ impl Host {
     pub fn handle_call(
         &self,
         from: NodeId,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
         Box::pin(async move {
             match operation {
-                Operation::RaftAppend => {
+                Procedure::RaftAppend => {
                     let (to, request) = split(payload).map_err(|error| malformed(&error))?;
                     self.append(from, to, request).await
                 }
-                Operation::RaftVote | Operation::RaftPreVote => {
+                Procedure::RaftVote | Procedure::RaftPreVote => {
                     let AddressedMessage { to, message } = decode_addressed::<Candidacy>(&payload)?;
                     let group = self.addressed_to(from, to)?;
                     let own = current_vote(&group.raft)
@@ -99,14 +99,14 @@ impl Host {
                         return Err(refuse(refusal::STAMP, "the candidate's clock is wrong"));
                     }
 
-                    let voted = if operation == Operation::RaftVote {
+                    let voted = if operation == Procedure::RaftVote {
                         group.raft.vote(message).await
                     } else {
                         group.raft.pre_vote(message).await
                     };
                     reply(&voted.map_err(|error| stopped(&error))?)
                 }
-                Operation::RaftTransfer => {
+                Procedure::RaftTransfer => {
                     let AddressedMessage { to, message } = decode_addressed::<Transfer>(&payload)?;
                     let group = self.addressed_to(from, to)?;
                     check_sender(from, &message.from_leader)?;
@@ -122,7 +122,7 @@ impl Host {
                     let handled = group.raft.handle_transfer_leader(request).await;
                     reply(&handled.map_err(|error| stopped(&error))?)
                 }
-                Operation::RaftMember => {
+                Procedure::RaftMember => {
                     if let Ok(question) = decode(&payload) {
                         return self.answer_inquiry(question).await;
                     }
@@ -131,7 +131,7 @@ impl Host {
                     let clock = self.now();
                     reply(&Presence { member, clock })
                 }
-                Operation::RaftDigest => self.answer_digests(from, payload).await,
+                Procedure::RaftDigest => self.answer_digests(from, payload).await,
                 _ => Err(refuse(refusal::NOT_RAFT, operation.as_str())),
             }
         })
@@ -145,18 +145,18 @@ impl Host {
     pub fn handle_stream(
         &self,
         from: NodeId,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,
     ) -> BoxFuture<'_, Result<(), Refusal>> {
         Box::pin(async move {
             match operation {
-                Operation::RaftAppend => {
+                Procedure::RaftAppend => {
                     let to = decode(&header).map_err(|error| malformed(&error))?;
                     self.append_stream(from, to, sender, receiver).await
                 }
-                Operation::RaftSnapshot => {
+                Procedure::RaftSnapshot => {
                     let (to, head, form) = snapshot_header(&header)?;
                     self.receive_snapshot(from, to, head, form, sender, receiver)
                         .await

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use bailiwick_storage::SnapshotReader;
 use bailiwick_transport::{
-    CallError, Operation, Purpose, StreamError, StreamReceiver, StreamSender,
+    CallError, Procedure, Purpose, StreamError, StreamReceiver, StreamSender,
 };
 use bailiwick_types::codec;
 use bailiwick_types::store::ReadStore;
@@ -230,7 +230,7 @@ async fn open_transfer(
         let opened = network.links.open(
             network.target.group,
             to.node(),
-            Operation::RaftSnapshot,
+            Procedure::RaftSnapshot,
             header.clone(),
             Purpose::Bulk,
             4 * network.patience,

@@ -30,7 +30,7 @@ use std::time::Duration;
 
 use bailiwick_locks::lock;
 use bailiwick_storage::{GroupLog, LogEnd, Wal};
-use bailiwick_transport::{CallError, Operation, Refusal};
+use bailiwick_transport::{CallError, Procedure, Refusal};
 use bailiwick_types::NodeId;
 use bytes::Bytes;
 use futures::future::join_all;
@@ -55,7 +55,7 @@ use crate::storage::log_store::write_durably;
 /// A member id that no node has. A vote for it uses up the replica's vote in a term.
 pub(crate) const NO_MEMBER: u64 = u64::MAX;
 
-/// The payload of `Operation::RaftMember` that asks for a [`Position`]. Earlier releases refuse it
+/// The payload of `Procedure::RaftMember` that asks for a [`Position`]. Earlier releases refuse it
 /// as malformed.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Question {
@@ -622,7 +622,7 @@ impl Inquirer {
         let asked = self.links.call(
             target.group,
             voter,
-            Operation::RaftMember,
+            Procedure::RaftMember,
             payload,
             patience,
         );
@@ -667,7 +667,7 @@ impl Inquirer {
         let asked = self.links.call(
             target.group,
             node,
-            Operation::RaftMember,
+            Procedure::RaftMember,
             question,
             patience,
         );

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_transport::{Operation, Refusal};
+use bailiwick_transport::{Procedure, Refusal};
 use bailiwick_types::NodeId;
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
@@ -69,7 +69,7 @@ impl MemberCall {
         deadline: Duration,
     ) -> Result<T, LinkError> {
         let payload = encode(&DigestCall::Member(target, self)).map_err(LinkError::Malformed)?;
-        let answer = links.call(target.group, to, Operation::RaftDigest, payload, deadline);
+        let answer = links.call(target.group, to, Procedure::RaftDigest, payload, deadline);
         decode(&answer.await?).map_err(LinkError::Malformed)
     }
 }

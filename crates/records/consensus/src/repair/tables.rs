@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_storage::{Corrections, Salvage};
-use bailiwick_transport::{CallError, Operation};
+use bailiwick_transport::{CallError, Procedure};
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
@@ -136,7 +136,7 @@ impl Host {
     ) -> Result<Option<Bytes>, LinkError> {
         let links = self.links();
         match links
-            .call(group, node, Operation::RaftDigest, call, ANSWER_DEADLINE)
+            .call(group, node, Procedure::RaftDigest, call, ANSWER_DEADLINE)
             .await
         {
             Err(LinkError::Call(CallError::Refused { code, .. })) if code == refusal::MALFORMED => {

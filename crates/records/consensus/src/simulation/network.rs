@@ -9,8 +9,7 @@ use std::time::Duration;
 
 use bailiwick_locks::lock;
 use bailiwick_transport::{
-    CallError, ConnectError, Operation, Procedure, Purpose, StreamReceiver, StreamSender,
-    open_in_memory,
+    CallError, ConnectError, Procedure, Purpose, StreamReceiver, StreamSender, open_in_memory,
 };
 use bailiwick_types::{NodeId, VaultNode};
 use bytes::Bytes;
@@ -151,12 +150,11 @@ impl Route for SimulatedRoute {
     fn call(
         &self,
         to: VaultNode,
-        procedure: Procedure,
+        operation: Procedure,
         payload: Bytes,
         _deadline: Duration,
     ) -> BoxFuture<'_, Result<Bytes, LinkError>> {
         Box::pin(async move {
-            let operation = procedure.operation().ok_or(CallError::NotServed)?;
             let Listener { host, alive } = self.reach(&to).await?;
             let (answer, answered) = oneshot::channel();
             let from = self.from;
@@ -196,7 +194,7 @@ impl Route for SimulatedRoute {
     fn open(
         &self,
         to: VaultNode,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         _purpose: Purpose,
     ) -> BoxFuture<'_, Result<(StreamSender, StreamReceiver), LinkError>> {

@@ -12,7 +12,7 @@ use bailiwick_consensus::{
     SystemClock,
 };
 use bailiwick_storage::SimulatedDisk;
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{GroupId, NodeId};
 use bytes::Bytes;
 
@@ -445,7 +445,7 @@ async fn a_replica_that_has_not_caught_up_says_so() {
         let heartbeat = cluster.nodes[&follower].last_append.lock().unwrap().clone();
         if let Some(heartbeat) = heartbeat {
             let from = NodeId(leader);
-            let operation = Operation::RaftAppend;
+            let operation = Procedure::RaftAppend;
             let told = cluster.host(4).handle_call(from, operation, heartbeat);
             assert!(told.await.is_ok());
         }
@@ -673,24 +673,24 @@ async fn a_message_in_another_nodes_name_is_refused() {
 
     let host = cluster.host(follower);
     let forged = host
-        .handle_call(NodeId(other), Operation::RaftAppend, heartbeat.clone())
+        .handle_call(NodeId(other), Procedure::RaftAppend, heartbeat.clone())
         .await;
     assert_eq!(forged.unwrap_err().code, 4);
 
     let genuine = host
-        .handle_call(NodeId(leader), Operation::RaftAppend, heartbeat)
+        .handle_call(NodeId(leader), Procedure::RaftAppend, heartbeat)
         .await;
     assert!(genuine.is_ok(), "{genuine:?}");
 
     let garbage = host.handle_call(
         NodeId(leader),
-        Operation::RaftVote,
+        Procedure::RaftVote,
         Bytes::from_static(b"x"),
     );
     assert_eq!(garbage.await.unwrap_err().code, 1);
 
     let not_raft = host
-        .handle_call(NodeId(leader), Operation::Directory, Bytes::new())
+        .handle_call(NodeId(leader), Procedure::Directory, Bytes::new())
         .await;
     assert_eq!(not_raft.unwrap_err().code, 7);
 }
@@ -739,7 +739,7 @@ async fn a_vault_that_is_no_member_is_not_heard_in_the_group() {
     let ask = async || {
         let heartbeat = heartbeat.clone();
         let from = NodeId(4);
-        let operation = Operation::RaftAppend;
+        let operation = Procedure::RaftAppend;
         host.handle_call(from, operation, heartbeat)
             .await
             .unwrap_err()

@@ -11,7 +11,7 @@ use std::time::Duration;
 use bailiwick_consensus::{
     AdministerError, AskError, GroupKind, GroupSpec, HostError, StateMachine, Step,
 };
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Jurisdiction, NodeId, Region, ShardId, Timestamp, codec};
 use serde::Serialize;
@@ -128,7 +128,7 @@ async fn ask(cluster: &Cluster, from: u64, to: u64, call: impl Serialize) -> Opt
     let patience = Duration::from_secs(20);
     let asked = cluster
         .host(from)
-        .ask(NodeId(to), Operation::RaftDigest, payload.into(), patience);
+        .ask(NodeId(to), Procedure::RaftDigest, payload.into(), patience);
     asked.await.ok().map(|answer| answer.to_vec())
 }
 
@@ -200,7 +200,7 @@ async fn restart(cluster: &mut Cluster) {
         let call = || {
             host.ask(
                 NodeId(1),
-                Operation::RaftDigest,
+                Procedure::RaftDigest,
                 Vec::<u8>::new().into(),
                 pause * 20,
             )

@@ -19,7 +19,7 @@ use bailiwick_consensus::{
 };
 use bailiwick_storage::{Access, Layout, SimulatedDisk, StoreView};
 use bailiwick_transport::{
-    Handler, Operation, Refusal, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
+    Handler, Procedure, Refusal, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender,
     TlsFiles, TlsIdentity,
 };
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
@@ -196,7 +196,7 @@ impl Handler for ToHost {
     fn call(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         payload: Bytes,
         _deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>> {
@@ -205,10 +205,10 @@ impl Handler for ToHost {
                 .host
                 .peer_of(&peer)
                 .ok_or_else(|| Refusal::new(99, Bytes::new()))?;
-            if operation == Operation::RaftAppend {
+            if operation == Procedure::RaftAppend {
                 *self.last_append.lock().unwrap() = Some(payload.clone());
             }
-            if operation == Operation::RaftDigest && !self.repair_calls.admit(&payload) {
+            if operation == Procedure::RaftDigest && !self.repair_calls.admit(&payload) {
                 return Err(Refusal::new(99, Bytes::new()));
             }
             self.host.handle_call(from, operation, payload).await
@@ -218,7 +218,7 @@ impl Handler for ToHost {
     fn stream(
         &self,
         peer: Arc<Identity>,
-        operation: Operation,
+        operation: Procedure,
         header: Bytes,
         sender: StreamSender,
         receiver: StreamReceiver,

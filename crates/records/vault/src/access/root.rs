@@ -29,7 +29,7 @@ pub(crate) const COPY_SIGNERS: Call<(ShardId, SignerUpdate), Accepted> =
     Call::new(Procedure::PublishSigners);
 
 /// The item that a vault of the home group sends to another partition with
-/// `Operation::PublishSigners`.
+/// `Procedure::PublishSigners`.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum SignerUpdate {
     /// An approver's roster of signers.

@@ -68,10 +68,8 @@ impl Vault {
             Err(AskError::Refused(refusal)) => {
                 Some(Err(codec::decode(&refusal).unwrap_or(Refusal::Unavailable)))
             }
-            Err(AskError::NotServed) if procedure.operation().is_none() => {
-                Some(Err(calls::unknown_operation(procedure)))
-            }
-            Err(AskError::NotServed | AskError::NoAnswer(_)) => None,
+            Err(AskError::NotServed) => Some(Err(calls::unknown_operation(procedure))),
+            Err(AskError::NoAnswer(_)) => None,
         }
     }
 

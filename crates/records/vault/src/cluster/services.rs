@@ -17,7 +17,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_health::Sighting;
 use bailiwick_shard::query;
-use bailiwick_transport::{Operation, ServerHandle, allowed};
+use bailiwick_transport::{Procedure, ServerHandle, allowed};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Identity, Jurisdiction, Name, PeerRole, Role, ShardId, Timestamp};
 use tokio::time::Instant;
@@ -195,7 +195,7 @@ impl ServiceBoard {
         server
             .into_iter()
             .flat_map(|server| server.peers())
-            .filter(|peer| allowed(peer.role, Operation::ReportService))
+            .filter(|peer| allowed(peer.role, Procedure::ReportService))
             .map(|peer| {
                 let received = reports
                     .get(&(peer.role, peer.id.clone()))

@@ -52,7 +52,7 @@ const MAX_CONCURRENT_STEPS: usize = 8;
 /// The call of [`Procedure::StepGroup`].
 pub(crate) const STEP_GROUP: Call<StepGroup, Accepted> = Call::new(Procedure::StepGroup);
 
-/// The message of `Operation::StepGroup`. It asks a group's leader to take `step`, provided that
+/// The message of `Procedure::StepGroup`. It asks a group's leader to take `step`, provided that
 /// the group's membership is still `from`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct StepGroup {

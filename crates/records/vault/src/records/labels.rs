@@ -18,7 +18,7 @@ use bailiwick_envelope::Encoder;
 use bailiwick_envelope::event::SNAPSHOT_CASE;
 use bailiwick_envelope::evidence::LabelList;
 use bailiwick_shard::{CommandBody, Feature};
-use bailiwick_transport::Operation;
+use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, Identity, Minute, Name, ShardId};
 
 use crate::Vault;
@@ -31,7 +31,7 @@ const REPEAT_SECONDS: u64 = 10 * 60;
 
 /// Derives the idempotency key for logging a query about whether subjects have records. The same
 /// query has the same key within one time window, and so is logged once.
-fn key(by: &Name, operation: Operation, question: impl FnOnce(&mut Encoder)) -> CommandKey {
+fn key(by: &Name, operation: Procedure, question: impl FnOnce(&mut Encoder)) -> CommandKey {
     command_key(|e| {
         e.text(by.as_str())
             .u16(operation.code())
@@ -68,7 +68,7 @@ impl Vault {
     ) -> Result<LabelList, Refusal> {
         let LookUp { list, case } = message;
         self.check_enrolled(peer, list.shard).await?;
-        let key = key(&peer.id, Operation::LogLookup, |e| {
+        let key = key(&peer.id, Procedure::LogLookup, |e| {
             e.bytes(&list.subject.0)
                 .u32(list.from.0)
                 .u32(list.to.0)
@@ -110,7 +110,7 @@ impl Vault {
             .serve(Feature::CombinedLookups.version(), calls::LOOK_UP_ACCOUNTS)?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
-        let key = key(&peer.id, Operation::LogLookups, |e| {
+        let key = key(&peer.id, Procedure::LogLookups, |e| {
             e.items(&lines).text(&case);
         });
         self.log_accounts(peer, shard, key, case, lines.len())
@@ -132,7 +132,7 @@ impl Vault {
         )?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
-        let key = key(&peer.id, Operation::LogLookups, |e| {
+        let key = key(&peer.id, Procedure::LogLookups, |e| {
             e.text("last addresses").items(&lines).text(&case);
         });
         self.log_accounts(peer, shard, key, case, lines.len())
@@ -154,7 +154,7 @@ impl Vault {
 
         let shard = message.shard;
         self.check_enrolled(peer, shard).await?;
-        let key = key(&peer.id, Operation::LogLookups, |e| {
+        let key = key(&peer.id, Procedure::LogLookups, |e| {
             e.text("confirmations").text(&message.case);
             for subject in &message.subjects {
                 e.bytes(&subject.0);

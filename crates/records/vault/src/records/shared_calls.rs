@@ -39,7 +39,7 @@ pub(crate) async fn serve(
         let payload = header.slice_ref(payload);
 
         // A vault ignores this deadline. Each proposal has its own.
-        let answer = handler.call_procedure(peer, Procedure::AppendBlocks, payload, Instant::now());
+        let answer = handler.call(peer, Procedure::AppendBlocks, payload, Instant::now());
         answers.push(answer.map(move |answer| (index, answer)));
     }
 

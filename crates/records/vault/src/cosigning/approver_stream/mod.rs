@@ -1,4 +1,4 @@
-//! The leader's side of an approver's stream (`Operation::Attend`). It checks that the approver may
+//! The leader's side of an approver's stream (`Procedure::Attend`). It checks that the approver may
 //! open the stream, and then sends it checkpoints and tasks.
 
 mod responsiveness;
