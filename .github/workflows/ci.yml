@@ -21,7 +21,7 @@ jobs:
       image: rust:1.100-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install micromamba, clippy and rustfmt
         run: |
           rustup component add clippy rustfmt
@@ -38,5 +38,5 @@ jobs:
     container:
       image: rust:1.100-bookworm
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: .ci/deny check advisories
