@@ -18,18 +18,12 @@ from pathlib import Path
 REPOSITORY = Path(__file__).resolve().parents[2]
 CONTENTS = REPOSITORY / "docs/SUMMARY.md"
 LINK = re.compile(r"\]\((?![a-z]+:)([^)\s#]+)(#[^)\s]*)?\)")
-# Programs and policies of earlier releases name these pages, which only lead to the current ones.
-FORWARDING_PAGES = [REPOSITORY / "docs/configuration.md", REPOSITORY / "docs/legal-process.md"]
-FORWARDING_PAGES += [
-    REPOSITORY / f"docs/backends/{name}.md" for name in ("store-records", "phone-numbers", "delete-an-account", "what-you-still-keep")
-]
-FORWARDING_PAGES += [REPOSITORY / f"docs/clerks/{name}.md" for name in ("enter-an-order", "call-back", "corrections", "answer", "mail")]
 
 
 def list_pages() -> list[Path]:
     """Returns the pages in the table of contents, and fails if a page of docs/ is not among them."""
     pages = [(CONTENTS.parent / link[1]).resolve() for link in LINK.finditer(CONTENTS.read_text())]
-    unlisted = set(CONTENTS.parent.rglob("*.md")) - {*pages, *FORWARDING_PAGES, CONTENTS}
+    unlisted = set(CONTENTS.parent.rglob("*.md")) - {*pages, CONTENTS}
     if unlisted:
         sys.exit(f"docs/SUMMARY.md does not list {', '.join(sorted(str(page.relative_to(REPOSITORY)) for page in unlisted))}")
     return pages

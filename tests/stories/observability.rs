@@ -45,13 +45,6 @@ const LABELS: [&str; 17] = [
     "state",
     "status",
 ];
-/// The alerts of earlier releases, whose rules still link to the runbooks.
-const REPLACED_ALERTS: [&str; 4] = [
-    "BailiwickEdgeWithoutSession",
-    "BailiwickGroupStopped",
-    "BailiwickNotReady",
-    "BailiwickReleasesUnsupplied",
-];
 
 fn binary() -> &'static str {
     env!("CARGO_BIN_EXE_bailiwick-process")
@@ -600,10 +593,7 @@ fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
         .into_iter()
         .filter(|name| !alerts.contains(name))
         .collect();
-    ensure!(
-        others == REPLACED_ALERTS,
-        "runbooks of no alert: {others:?}"
-    );
+    ensure!(others.is_empty(), "runbooks of no alert: {others:?}");
     Ok(())
 }
 
