@@ -111,7 +111,8 @@ def entry(leaf):
 CERTIFICATE, REQUEST, SELECTION, DECISION, RELEASE, REFUSAL, DELIVERY, STATEMENT, ORDER = 3, 4, 5, 6, 7, 8, 10, 26, 45
 WITH_EXCERPT, OF_SUBJECT, OPENED = "bailiwick-receipt-1", "bailiwick-receipt-2", "bailiwick-opened-1"
 STATED = (
-    "called-back notified enforcing-cleared enforcing-objected validated annulled notice-settled withdrawn"
+    "called-back notified enforcing-cleared enforcing-objected validated annulled notice-settled withdrawn "
+    "transcribed reinstated"
 ).split()
 
 

@@ -4,6 +4,7 @@ Courts write into the Maildir, clerks use their pages, and reviewers use the com
 """
 
 import datetime
+import functools
 import email
 import email.policy
 import email.utils
@@ -327,6 +328,12 @@ class Office:
 
     def withdraw(self, mail: Mail, case: Case) -> None:
         self.change("withdraw", mail, case)
+        for request in self.requests.get(case, []):
+            wait_for(f"the withdrawal of {case} in the log", functools.partial(self.is_stated_withdrawn, request))
+
+    def is_stated_withdrawn(self, request: str) -> bool:
+        statements = self.read_request(request)["case"]["statements"]
+        return any(statement["what"] == "withdrawn" for statement in statements)
 
     def change(self, action: str, mail: Mail, case: Case) -> None:
         """Changes the order in whose case an e-mail is unread, or else one that is listed, or else an answered one."""

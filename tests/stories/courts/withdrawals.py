@@ -10,11 +10,6 @@ from model import Case, Model, Stage
 WARNING = "could not log the withdrawal of an order"
 
 
-def is_stated(office: Office, request: str) -> bool:
-    statements = office.read_request(request)["case"]["statements"]
-    return any(statement["what"] == "withdrawn" for statement in statements)
-
-
 def check_not_refused(office: Office, case: Case) -> None:
     outline = office.services.ask(f"/v1/arrivals/{office.case_id(case)}/case")["outline"]
     assert "refused" not in outline.lower(), f"{case} was withdrawn, and its outline says {outline}"
@@ -44,10 +39,10 @@ def withdraw_as_earlier_desks_did(model: Model, office: Office) -> None:
     page = office.clerk.post(office.mail_page(case.order), {"action": "withdraw"})
     assert page.status == 200, f"{case} was not withdrawn: {page}"
     wait_for("the desk's warning", lambda: WARNING in (services.folder / "logs/clerk.log").read_text())
-    assert not is_stated(office, request), "the vaults have accepted a key that no trust file lists"
+    assert not office.is_stated_withdrawn(request), "the vaults have accepted a key that no trust file lists"
 
     config.write_text(with_key)
     services.restart_desk()
-    wait_for(f"the withdrawal of {case}", lambda: is_stated(office, request))
+    wait_for(f"the withdrawal of {case}", lambda: office.is_stated_withdrawn(request))
     assert office.read_request(request)["state"] == state, "the answer must stand"
     check_not_refused(office, case)

@@ -173,22 +173,22 @@ pub struct EarlierFact {
     /// Whether a retraction, or its undoing, lets the authority repeat the earlier request. It then
     /// does not count as `answered`.
     pub may_be_repeated: bool,
-    /// The withdrawal of the earlier request's order, if it came after the present one was issued.
-    pub withdrawal: Option<WithdrawnOrder>,
+    /// What the end of the earlier request's order means for the present one, if anything.
+    pub ending: Option<Ending>,
 }
 
-/// How a withdrawn order relates to the present one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum WithdrawnOrder {
-    /// It is the present order, whatever each request's scope.
-    Same,
-    /// It has the same case, so it may be the present order with another scope.
-    Similar,
-    /// It is similar, and was withdrawn after the present request had been entered.
-    SimilarAfterEntry,
-    /// Nothing suggests that it is the present order.
-    Other,
+/// How the end of an order concerns the present request. An order ends when it is withdrawn,
+/// annulled or objected to, or when its validation is overdue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Ending {
+    /// The present order has ended.
+    SameOrder,
+    /// The enforcing authority has objected to the present order. That may concern only a part of
+    /// it.
+    Objection,
+    /// An order in the same case has ended since the present one was issued. It may be the present
+    /// order, typed again.
+    SameCase,
 }
 
 /// When the rights panel refused an earlier request about one of a request's subjects.

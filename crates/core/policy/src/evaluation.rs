@@ -164,12 +164,8 @@ impl Evaluation {
         }
 
         // These reasons call the panel, although their rules are otherwise for the reviewers.
-        let for_panel = [
-            Reason::VictimForPanel,
-            Reason::OtherOrderWithdrawn,
-            Reason::WithdrawnAfterEntry,
-        ]
-        .map(|reason| Outcome::NeedsHuman { reason });
+        let for_panel = [Reason::VictimForPanel, Reason::OtherOrderEnded]
+            .map(|reason| Outcome::NeedsHuman { reason });
         let by_reason = self
             .findings
             .iter()

@@ -480,7 +480,7 @@ fn earlier(word: EarlierWord, request: &DisclosureRequest) -> Vec<EarlierFact> {
         answered: true,
         is_for_last_address: false,
         may_be_repeated: false,
-        withdrawal: None,
+        ending: None,
     };
     match word {
         EarlierWord::None => Vec::new(),

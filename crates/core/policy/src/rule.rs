@@ -84,9 +84,9 @@ rules! {
     R18 = 18,
     /// No third country's law stands against it.
     R19 = 19,
-    /// Not answered before: same authority, case and scope. Not withdrawn either: if a withdrawal
-    /// was a mistake, ask the authority for a new order with a later date. If another order in the
-    /// case was withdrawn, the rights panel checks that this one still stands.
+    /// Not answered before: same authority, case and scope. Not withdrawn, annulled, objected to or
+    /// left without its validation either. If another order in the case has ended, the rights panel
+    /// checks that this one still stands.
     R20 = 20,
     /// An emergency states a threat to life, was called back by another person, and is within the
     /// officer's cap.

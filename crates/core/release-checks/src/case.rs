@@ -47,7 +47,7 @@ use bailiwick_types::{Category, Minute, Name, RequestId, SelectionId, Timestamp}
 
 use crate::case::received_files::ReceivedFiles;
 pub use crate::case::received_files::SealFinder;
-use crate::earlier_requests::{Asker, EarlierRequests, PresentOrder};
+use crate::earlier_requests::{Asker, EarlierRequests, Endings};
 use crate::facts::{LeafPlace, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::ended_requests::OFFICER_KNOWN;
@@ -474,7 +474,9 @@ impl CaseAssembly<'_> {
         let authority = register.authority(&order.authority);
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
-        let law_and_terms = self.sources.law_and_terms(self.request, &order);
+        let endings = Endings::collect(self.sources, self.request, order.issued_at, |entry| {
+            self.unmet_validation_deadline(&order, entry)
+        });
 
         Ok(CaseFacts {
             needs_panel_elsewhere: self.needs_panel_elsewhere(&order, &findings),
@@ -494,14 +496,7 @@ impl CaseAssembly<'_> {
                 self.sources.follower,
                 self.place,
                 self.request,
-                &PresentOrder {
-                    issued_at: order.issued_at,
-                    identifiers: subjects.identifiers().clone(),
-                },
-                law_and_terms.map(|(law, _)| law),
-                &|earlier| {
-                    self.awaits_validation(&order) && self.is_unvalidated_emergency(&order, earlier)
-                },
+                &endings,
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
@@ -510,7 +505,7 @@ impl CaseAssembly<'_> {
             validate_by: self.validation_deadline(&order),
             unsigned_emergencies_today: authority
                 .map_or(0, |entry| self.unsigned_emergencies_today(entry)),
-            panel: self.clearing_panel_members(),
+            panel: self.clearing_panel_members(&endings),
             panel_refusal: self.panel_refusal(subjects),
             order,
         })
@@ -975,6 +970,29 @@ impl CaseAssembly<'_> {
             .validate_by
     }
 
+    /// Returns the time by which an `earlier` entry had to be validated, if the order still awaits
+    /// its validation. Entering an emergency again thus gains no time.
+    fn unmet_validation_deadline(&self, order: &Order, earlier: &CaseHistory) -> Option<Timestamp> {
+        let (entered, place) = earlier.order()?;
+        if !self.awaits_validation(order) || self.place.index < place.index {
+            return None;
+        }
+
+        // A validation that was stated about one request counts for all requests of its order.
+        let orders = self.sources.follower.order_history();
+        let is_unvalidated = orders
+            .requests()
+            .filter_map(|id| orders.case(*id))
+            .filter(|case| {
+                let logged = case.order();
+                logged.is_some_and(|(logged, _)| logged.ticket.order == entered.ticket.order)
+            })
+            .all(|case| self.is_unvalidated_emergency(order, case));
+
+        let allowed = self.validation_deadline(order)?.since(self.place.logged_at);
+        is_unvalidated.then(|| place.logged_at.plus(allowed))
+    }
+
     /// Returns whether the order is an emergency that another authority has yet to validate.
     fn awaits_validation(&self, order: &Order) -> bool {
         let Some((_, terms)) = self.sources.law_and_terms(self.request, order) else {
@@ -1019,13 +1037,19 @@ impl CaseAssembly<'_> {
     }
 
     /// Returns the rights panel members in the approver's trust file who cleared this request and
-    /// selection. A member who has also refused it is left out.
-    fn clearing_panel_members(&self) -> Vec<Name> {
-        let votes = self.logged.panel().iter().map(|(vote, _)| vote);
-        consenting_members(
-            self.sources.trust,
-            votes.filter(|vote| vote.selection == self.selection),
-        )
+    /// selection. A member who has also refused it is left out, and so is a consent from before
+    /// one of the `endings`.
+    fn clearing_panel_members(&self, endings: &Endings) -> Vec<Name> {
+        let votes = self
+            .logged
+            .panel()
+            .iter()
+            .filter(|(vote, _)| vote.selection == self.selection)
+            .filter(|(vote, place)| {
+                vote.decision != Decision::Approve || endings.are_before(*place)
+            })
+            .map(|(vote, _)| vote);
+        consenting_members(self.sources.trust, votes)
     }
 }
 

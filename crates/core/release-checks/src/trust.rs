@@ -373,6 +373,26 @@ impl JurisdictionTrust {
         })
     }
 
+    /// Returns whether a statement names a caseworker of the trust file, with that person's key.
+    pub(crate) fn is_by_caseworker(&self, statement: &CaseStatement) -> bool {
+        let signer = (&statement.by, &statement.key);
+        self.caseworkers
+            .iter()
+            .any(|caseworker| (&caseworker.person, &caseworker.key) == signer)
+    }
+
+    /// Returns whether a statement names a reviewer of the committee `role`, with that person's
+    /// key.
+    pub(crate) fn is_by_reviewer(&self, role: Role, statement: &CaseStatement) -> bool {
+        let signer = (&statement.by, &statement.key);
+        self.roster
+            .committee(role)
+            .members
+            .iter()
+            .flat_map(|member| &member.reviewers)
+            .any(|reviewer| (&reviewer.person, &reviewer.key) == signer)
+    }
+
     /// Returns the approver's limits on the records and orders that it releases.
     pub fn budget(&self) -> Budget {
         self.budget

@@ -148,3 +148,23 @@ pub fn is_stated_withdrawn(view: &RequestView) -> bool {
     let mut statements = view.case.iter().flat_map(|case| &case.statements);
     statements.any(|statement| statement.what == Stated::Withdrawn)
 }
+
+/// Returns whether a request's order has ended since the request was entered. `others` may have
+/// further requests of that order, about which the ending was stated. Such a request is never
+/// answered: after a revocation, the order is entered again.
+pub(crate) fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
+    let Some(case) = &view.case else {
+        return false;
+    };
+    let since_entry = others
+        .iter()
+        .filter_map(|other| other.case.as_ref())
+        .filter(|other| other.ticket.order == case.ticket.order)
+        .flat_map(|other| &other.statements)
+        .filter(|statement| view.logged_at < statement.at);
+
+    case.statements
+        .iter()
+        .chain(since_entry)
+        .any(|statement| statement.what.ends_order())
+}

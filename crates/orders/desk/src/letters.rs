@@ -333,6 +333,7 @@ pub(super) fn refusal(obstacle: Obstacle) -> Problem {
         }
         Obstacle::Undecided
         | Obstacle::Refused
+        | Obstacle::Ended
         | Obstacle::Unread
         | Obstacle::NotEntered
         | Obstacle::FoundSomebody

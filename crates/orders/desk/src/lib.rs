@@ -362,7 +362,7 @@ impl Desk {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
         tasks.spawn(mail::vaults::keep_informed(self.clone()));
-        tasks.spawn(mail::withdrawn_answers::keep_stating(self.clone()));
+        tasks.spawn(mail::withdrawals::keep_stating(self.clone()));
         tasks.spawn(entry_plan::keep_entering(self.clone()));
         tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's

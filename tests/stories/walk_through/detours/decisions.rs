@@ -10,8 +10,8 @@ use serde_json::json;
 use super::super::arrivals::emergency;
 use super::super::day::COURT_OFFICER;
 use super::{
-    Case, EARLY, ENTERING, LATE, advised_command, approve, enter, entered, field, order_for_logins,
-    signed, store_logins, values,
+    Case, EARLY, ENTERING, LATE, advised_command, enter, entered, field, order_for_logins, signed,
+    store_logins, values,
 };
 
 /// An objection takes the request to the rights panel, which can read its reason.
@@ -70,9 +70,9 @@ pub(super) async fn an_approval_is_taken_back(cluster: &Running) -> anyhow::Resu
     Ok(())
 }
 
-/// A court withdraws one of two orders in a file, while the other is in review. That one is
-/// released only once it is entered again, and the rights panel has seen the withdrawal. Even a
-/// denial in that file waits for the panel.
+/// A court withdraws one of two orders in a file, while the other is in review. That one goes to
+/// the rights panel, and so does a denial in that file. The withdrawn order stays refused until two
+/// people revoke its ending.
 pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::Result<()> {
     store_logins(cluster, "still-wanted", "DE").await?;
     store_logins(cluster, "unwanted", "DE").await?;
@@ -110,30 +110,14 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
     let state = format!("request state {withdrawn} withdrawn --yes");
     case.types("anna", &state).await?;
 
-    case.types("emil", &decide).await?;
-    case.sees(INTAKE, &show, "state", "failed").await?;
-    let open = format!("disclose open {first} --package answer");
-    let said = case.fails(RECIPIENT, &open).await?;
-    ensure!(said.contains("waiting does not help"), "{said}");
-    let advised = advised_command(&said)?.replace("REQUEST", &first);
-    let shown = case.types(INTAKE, &advised).await?.to_string();
-    ensure!(
-        shown.contains("recall this request and enter it again"),
-        "{shown}"
-    );
-    ensure!(shown.contains("do what the members say"), "{shown}");
-
-    let recall = format!("request recall {first} --reason 'to be entered again'");
-    case.types(INTAKE, &recall).await?;
-    let again = enter(&case, "").await?;
-    let show = format!("request show {again}");
     case.sees(INTAKE, &show, "state", "escalated").await?;
     for member in ["gina", "hugo"] {
-        let clear = format!("panel clear {again} --checklist answers.txt --yes");
+        let clear = format!("panel clear {first} --checklist answers.txt --yes");
         case.types(member, &clear).await?;
     }
-    approve(&case, &again).await?;
-    let open = format!("disclose open {again} --package answer");
+    case.sees(INTAKE, &show, "state", "in-review").await?;
+    case.types("emil", &decide).await?;
+    let open = format!("disclose open {first} --package answer");
     case.types(RECIPIENT, &open).await?;
     ensure!(values(&case, "answer")? == [EARLY, LATE]);
 
@@ -144,6 +128,14 @@ pub(super) async fn a_withdrawal_in_the_same_file(cluster: &Running) -> anyhow::
         format!("request letter {request} --order mistyped-signed.json --code data_not_held");
     let said = case.fails(INTAKE, &deny).await?;
     ensure!(said.contains("cannot be written yet"), "{said}");
+
+    let revoke = format!("request state {withdrawn} reinstated --yes");
+    for (person, state) in [("anna", "refused"), ("dora", "in-review")] {
+        case.types(person, &revoke).await?;
+        let again = field(&case.types(INTAKE, &line).await?, "request")?;
+        let show = format!("request show {again}");
+        case.sees(INTAKE, &show, "state", state).await?;
+    }
     Ok(())
 }
 

@@ -47,10 +47,14 @@ pub enum Stated {
     /// its files. If it found no records, a second person states the same before a letter says that
     /// no data are held.
     Transcribed,
+    /// The earlier statements that ended this request's order were wrong. That counts once two
+    /// people have stated it, one of whom is a reviewer of the legal-review committee.
+    Reinstated,
 }
 
 impl Stated {
-    /// The name of every kind of statement, as [`Stated::as_str`] returns it.
+    /// The names of the statements that a trust file can allow, as [`Stated::as_str`] returns
+    /// them. [`Stated::Reinstated`] needs no permission, because it needs two people.
     pub const KNOWN_WORDS: &'static [&'static str] = &[
         "called-back",
         "notified",
@@ -88,7 +92,16 @@ impl Stated {
             Self::NoticeSettled => "notice-settled",
             Self::Withdrawn => "withdrawn",
             Self::Transcribed => "transcribed",
+            Self::Reinstated => "reinstated",
         }
+    }
+
+    /// Returns whether the statement ends its order, and not only its request.
+    pub fn ends_order(&self) -> bool {
+        matches!(
+            self,
+            Self::Withdrawn | Self::Annulled | Self::EnforcingObjected
+        )
     }
 }
 
@@ -107,6 +120,7 @@ impl Canonical for Stated {
             Self::NoticeSettled => encoder.u8(7),
             Self::Withdrawn => encoder.u8(8),
             Self::Transcribed => encoder.u8(9),
+            Self::Reinstated => encoder.u8(10),
         };
     }
 
@@ -131,6 +145,7 @@ impl Canonical for Stated {
             7 => Self::NoticeSettled,
             8 => Self::Withdrawn,
             9 => Self::Transcribed,
+            10 => Self::Reinstated,
             _ => return Err(DecodeError::value("statement.what", "unknown")),
         })
     }

@@ -4,24 +4,27 @@
 use std::time::Duration;
 
 use bailiwick_envelope::approval::RefusalCode as Code;
-use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_types::{Category, Minute};
+use bailiwick_envelope::request::ScopeLine;
+use bailiwick_types::Minute;
 
 use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
 use crate::arrival::EntryDelay;
-use crate::case::{CaseFacts, EarlierFact, EnforcingAnswer, NoticeFact, WithdrawnOrder};
+use crate::case::{CaseFacts, EarlierFact, Ending, EnforcingAnswer, NoticeFact};
 use crate::deadline::hours;
 use crate::facts::Stage;
 use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::Party;
 
-/// Checks R20: the same authority has not already had an answer for this case and scope, whether in
-/// one window or in several, and has not withdrawn the order. Other requests with the same
-/// documents or subjects may indicate order shopping, and are flagged for the reviewers. So are
-/// repeated orders for the last address, which could add up to a history, and orders that are
-/// repeated after a retraction.
+/// Checks R20. The first row that matches decides:
+///
+/// | The log has | Result |
+/// |---|---|
+/// | an ending of this order, or an objection to it that the request repeats | refused |
+/// | open or answered requests for this case and scope, and no retraction since | duplicate |
+/// | any other ending in this case since the order was issued | rights panel |
+/// | any other request for these documents or subjects | reviewers |
 pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let request = context.facts.request;
@@ -42,27 +45,14 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
             .collect()
     };
 
-    // A search for a number and a request for the current one get a later window with each entry.
-    let follows_entry = case.order.scope.is_current || request.purpose == Purpose::Search;
-    let withdrawn = lines_of(|previous| previous.withdrawal.is_some());
-    let is_withdrawn = |line: &ScopeLine| {
-        if follows_entry && line.categories == [Category::Phone] {
-            withdrawn
-                .iter()
-                .any(|old| old.subject == line.subject && old.categories == line.categories)
-        } else {
-            is_covered(line, &withdrawn)
-        }
+    let asked: Vec<&ScopeLine> = request.scope.iter().collect();
+    let ends_request = |previous: &EarlierFact| match previous.ending {
+        Some(Ending::SameOrder) => true,
+        Some(Ending::Objection) => previous.scope.iter().all(|line| is_covered(line, &asked)),
+        Some(Ending::SameCase) | None => false,
     };
-    let has_withdrawn = |order| {
-        earlier
-            .iter()
-            .any(|previous| previous.withdrawal == Some(order))
-    };
-    if has_withdrawn(WithdrawnOrder::Same)
-        || (!withdrawn.is_empty() && request.scope.iter().all(is_withdrawn))
-    {
-        return failed(Code::Duplicate, Reason::WithdrawnBefore, evidence);
+    if earlier.iter().any(ends_request) {
+        return failed(Code::Duplicate, Reason::OrderEnded, evidence);
     }
 
     let repeats = |counts: fn(&EarlierFact) -> bool| {
@@ -73,26 +63,16 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
 
-    // Only a person can tell a withdrawn order that was typed with a wider scope from one that
-    // replaces it. Reviewers may have read an open request before that question arose.
-    let is_after_entry = has_withdrawn(WithdrawnOrder::SimilarAfterEntry);
-    if is_after_entry && context.facts.stage == Stage::Release {
-        // An earlier failure would send the request back to the authority, which is not at fault.
-        return failed(
-            Code::InsufficientInformation,
-            Reason::WithdrawnAfterEntry,
-            evidence,
-        );
-    }
-
-    // A denial needs no reviewers unless the request has come before the rights panel.
-    if is_after_entry || has_withdrawn(WithdrawnOrder::Similar) {
-        return if context.panel_cleared() {
-            context.reviewed(Reason::WithdrawalCleared, evidence)
-        } else if is_after_entry {
-            needs_human(Reason::WithdrawnAfterEntry, evidence)
-        } else {
-            needs_human(Reason::OtherOrderWithdrawn, evidence)
+    // Only a person can tell an ended order that was typed again from one that replaces it. The
+    // panel is asked because a denial needs no reviewers unless it has come before the panel.
+    if earlier.iter().any(|previous| previous.ending.is_some()) {
+        return match context.facts.stage {
+            _ if context.panel_cleared() => context.reviewed(Reason::EndingCleared, evidence),
+            Stage::Intake => needs_human(Reason::OtherOrderEnded, evidence),
+            Stage::Release => {
+                let code = Code::InsufficientInformation;
+                failed(code, Reason::EndedAfterEntry, evidence)
+            }
         };
     }
 

@@ -129,7 +129,7 @@ fn identity() -> Vec<(&'static str, String)> {
                     answered: true,
                     is_for_last_address: false,
                     may_be_repeated: false,
-                    withdrawal: None,
+                    ending: None,
                     documents: w.request.documents,
                 };
                 w.case.earlier = Some(vec![earlier]);

@@ -2,13 +2,11 @@
 
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::extensions::RequestProperties;
-use bailiwick_envelope::request::Purpose::{History, Identify, Search};
-use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::Category::{Ip, Phone};
+use bailiwick_envelope::request::Purpose::{History, Identify};
 use bailiwick_types::{Digest, Timestamp};
 
 use super::world::{NOON, World, european, line, name};
-use crate::case::{AttributionPoint, EarlierFact, WithdrawnOrder};
+use crate::case::{AttributionPoint, EarlierFact, Ending};
 use crate::{Outcome, Reason, RuleId, Stage};
 
 fn fail(code: Code, reason: Reason) -> Outcome {
@@ -167,43 +165,34 @@ fn three_selected_records_need_a_cap_of_at_least_three() {
 }
 
 #[test]
-fn a_later_window_revives_no_withdrawn_search_or_order_for_a_current_number() {
-    for (is_current, purpose, old_kind, new_kind, is_withdrawn) in [
-        (true, Identify, Phone, Phone, true),
-        (false, Search, Phone, Phone, true),
-        (false, Identify, Phone, Phone, false),
-        (true, Identify, Ip, Ip, false),
-        (true, Identify, Ip, Phone, false),
+fn an_ending_refuses_its_own_order_and_sends_the_rest_of_its_case_to_the_panel() {
+    let refused = fail(Code::Duplicate, Reason::OrderEnded);
+    let to_panel = Outcome::NeedsHuman {
+        reason: Reason::OtherOrderEnded,
+    };
+    for (ending, minutes, expected) in [
+        (Ending::SameOrder, 5, &refused),
+        (Ending::SameOrder, 15, &refused),
+        (Ending::Objection, 10, &refused),
+        (Ending::Objection, 15, &refused),
+        (Ending::Objection, 5, &to_panel),
+        (Ending::SameCase, 10, &to_panel),
     ] {
-        let of_kind = |kind| ScopeLine {
-            categories: vec![kind],
-            ..line(1, 10)
-        };
-        let mut old = of_kind(old_kind);
-        old.to.0 -= 5;
-
         let mut world = World::new();
-        world.request.purpose = purpose;
-        world.request.scope = vec![of_kind(new_kind)];
-        world.case.order.scope.is_current = is_current;
+        world.stage = Stage::Intake;
+        world.request.scope = vec![line(1, minutes)];
         world.case.earlier = Some(vec![EarlierFact {
             authority: world.request.authority.clone(),
             reference: world.request.reference.clone(),
-            scope: vec![old],
+            scope: vec![line(1, 10)],
             documents: world.request.documents,
             answered: false,
             is_for_last_address: false,
             may_be_repeated: false,
-            withdrawal: Some(WithdrawnOrder::Other),
+            ending: Some(ending),
         }]);
-
-        let expected = if is_withdrawn {
-            fail(Code::Duplicate, Reason::WithdrawnBefore)
-        } else {
-            Outcome::Pass
-        };
-        let row = format!("{is_current} {purpose:?} {old_kind:?} {new_kind:?}");
-        assert_eq!(world.outcome(RuleId::R20), expected, "{row}");
+        let row = format!("{ending:?} {minutes}");
+        assert_eq!(world.outcome(RuleId::R20), *expected, "{row}");
     }
 }
 
@@ -234,7 +223,7 @@ fn an_earlier_request_flags_one_for_the_last_address_only_if_it_shares_a_subject
             answered: true,
             is_for_last_address,
             may_be_repeated: false,
-            withdrawal: None,
+            ending: None,
         }]);
 
         let row = format!("{subject} {documents} {is_for_last_address}");

@@ -145,7 +145,7 @@ fn r20_not_answered_before() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
-                withdrawal: None,
+                ending: None,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -187,7 +187,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
-                withdrawal: None,
+                ending: None,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

@@ -128,7 +128,7 @@ fn request_after_a_search_is_not_a_duplicate() {
         answered: true,
         is_for_last_address: false,
         may_be_repeated: false,
-        withdrawal: None,
+        ending: None,
     };
     let mut found = World::changed(|world| world.request.scope = vec![line(2, 30)]);
     found.case.earlier = Some(vec![earlier(searched.scope.clone())]);

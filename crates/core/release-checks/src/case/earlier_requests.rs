@@ -5,33 +5,26 @@
 //! another. The check does not count as made until the approver has read every earlier request. A
 //! vault may claim to have deleted a request only if that request ended long ago.
 
+mod endings;
 mod repetition;
-mod withdrawals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
-use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_policy::case::{EarlierFact, WithdrawnOrder};
-use bailiwick_policy::law::Law;
+use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_types::limits::CASES_KEPT;
 use bailiwick_types::{
     Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp,
 };
 
-use self::withdrawals::{is_withdrawn_since, withdrawn_after};
+pub(crate) use self::endings::Endings;
+use self::endings::ended_after;
 use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
-use crate::order_history::CaseHistory;
 use crate::trust::Seat;
-
-/// The longest time in which an emergency's recall can count as a correction, under any policy.
-const MAX_CORRECTION_TIME: Duration = Duration::from_secs(24 * 3600);
 
 /// The fields that the approver keeps of an earlier request.
 #[derive(Clone, Debug)]
@@ -390,14 +383,14 @@ impl EarlierRequests {
             .len() as u32
     }
 
-    /// Returns the requests logged before `place`, and the later ones whose order is withdrawn,
+    /// Returns the requests logged before `place`, and the later ones whose order has ended,
     /// that the approver has not read. Those that the vaults were allowed to delete are left out.
     pub fn unread(&self, follower: &LogFollower, place: LeafPlace) -> Vec<RequestId> {
         let is_unread =
             |id: &RequestId| !self.requests.contains_key(id) && !self.forgotten.contains(id);
         requests_logged_before(follower, place)
             .map(|(id, _)| id)
-            .chain(withdrawn_after(follower, place))
+            .chain(ended_after(follower, place))
             .filter(is_unread)
             .collect()
     }
@@ -462,28 +455,15 @@ impl EarlierRequests {
     ///
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
-    /// answered nor refused. The other is the search that found this request's subjects. Both count
-    /// once their order is withdrawn. A later request counts only if it is withdrawn, and may have
-    /// the same order.
-    ///
-    /// `order` is that of `request`. `law` is the issuing state's, if the approver has it.
-    /// `lacks_validation` says whether `request` would repeat an earlier case although neither has
-    /// the validation that it needs.
+    /// answered nor refused. The other is the search that found this request's subjects. Any
+    /// request counts if its ending concerns `request`, even one that was logged later.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
-        order: &PresentOrder,
-        law: Option<&Law>,
-        lacks_validation: &dyn Fn(&CaseHistory) -> bool,
+        endings: &Endings,
     ) -> Option<Vec<EarlierFact>> {
-        let issued_at = order.issued_at;
-        let searches = self.searches_for(follower, place, request, order);
-        let are_all_searches_withdrawn = searches
-            .iter()
-            .all(|search| is_withdrawn_since(follower, *search, issued_at));
-
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
         let mut related = Vec::new();
@@ -493,125 +473,52 @@ impl EarlierRequests {
                 earlier => earlier?,
             };
 
-            let released = history.is_none_or(|history| !history.releases().is_empty());
             let same_case =
                 earlier.authority == request.authority && earlier.reference == request.reference;
-            let same_subject = earlier
-                .scope
-                .iter()
-                .any(|line| subjects.contains(&line.subject));
+            let is_related = same_case
+                || earlier.documents == request.documents
+                || earlier
+                    .scope
+                    .iter()
+                    .any(|line| subjects.contains(&line.subject));
 
-            let withdrawal = if searches.contains(&id) && are_all_searches_withdrawn {
-                Some(WithdrawnOrder::Same)
-            } else {
-                earlier.withdrawal(follower, id, request, issued_at)
-            };
+            let is_own_search =
+                same_case && self.is_search(id) && request.purpose != Purpose::Search;
+            let is_undecided = history.is_some_and(|history| {
+                history.releases().is_empty() && history.refusal().is_none()
+            });
+            let is_same_matter =
+                is_own_search || (is_undecided && replaces_earlier(follower, request, id, earlier));
 
-            let may_be_withdrawn = withdrawal.is_some_and(|order| order != WithdrawnOrder::Other);
-            if same_case
-                && self.is_search(id)
-                && request.purpose != Purpose::Search
-                && !may_be_withdrawn
-            {
-                continue;
-            }
-
-            let refused = history.is_some_and(|history| history.refusal().is_some());
-
-            // An objection can be to a part of an order, so a narrower request may be lawful.
-            let is_forbidden = is_objected_to_since(follower, id, issued_at)
-                && scope_size(&earlier.scope) <= scope_size(&request.scope);
-            if !released
-                && !refused
-                && !is_forbidden
-                && withdrawal.is_none()
-                && replaces_earlier(follower, request, id, earlier)
-            {
-                continue;
-            }
-
-            let same_documents = earlier.documents == request.documents;
-            if same_case || same_subject || same_documents || may_be_withdrawn {
-                let recalled = history.is_some_and(|history| history.recall().is_some());
-
-                // While a request is open, a refusal of its repetition must not show whether it has
-                // records.
-                let is_denied = earlier.is_said_to_have_ended
-                    && history.is_some_and(RequestHistory::has_selected_nothing);
-                let is_over =
-                    refused || recalled || is_denied || earlier.not_after <= follower.log_time();
-
-                // A correction can recall a request between its release and its answer. The
-                // request stays in this list, so reviewers must still judge the repetition.
-                let may_ask_again = (!released && !is_forbidden)
-                    || may_be_corrected(follower, id, request.id(), law)
-                    || self.is_stopped_by_other_withdrawal(
-                        follower,
-                        id,
-                        request,
-                        issued_at,
-                        lacks_validation,
-                    );
-                let may_be_repeated =
-                    self.may_be_repeated(follower, id, place, request, issued_at, lacks_validation);
+            let ending = endings.of(id);
+            if ending.is_some() || (is_related && !is_same_matter) {
+                let may_be_repeated = self.retraction_between(follower, id, place).is_some();
+                let is_same_order = has_same_order(follower, id, request.id());
                 related.push(EarlierFact {
-                    authority: earlier.authority.clone(),
-                    reference: earlier.reference.clone(),
-                    scope: earlier.scope.clone(),
-                    documents: earlier.documents,
-                    answered: !(may_be_repeated || (is_over && may_ask_again)),
-                    is_for_last_address: earlier.last_address_end.is_some(),
+                    answered: !may_be_repeated
+                        && !endings.has_ended(id)
+                        && earlier.is_open_or_answered(follower, history, is_same_order),
                     may_be_repeated,
-                    withdrawal,
+                    ending,
+                    ..earlier.fact()
                 });
             }
         }
 
-        related.extend(self.later_withdrawals(follower, place, request, issued_at)?);
-        Some(related)
-    }
-
-    /// Returns the case's searches for one of an order's identifiers, unless `request` is a search
-    /// itself. One that was refused or recalled, or is older than the order, counts only if it is
-    /// withdrawn, because the order cannot rely on it.
-    ///
-    /// An order's digest cannot tie a request to its search, because it changes when a clerk types
-    /// the order again.
-    fn searches_for(
-        &self,
-        follower: &LogFollower,
-        place: LeafPlace,
-        request: &DisclosureRequest,
-        order: &PresentOrder,
-    ) -> BTreeSet<RequestId> {
-        let mut searches = BTreeSet::new();
-        if request.purpose == Purpose::Search {
-            return searches;
-        }
-
-        for (id, history) in requests_logged_before(follower, place) {
-            let Some(earlier) = self.requests.get(&id) else {
-                continue;
+        for id in ended_after(follower, place) {
+            let later = match self.requests.get(&id) {
+                None if self.forgotten.contains(&id) => continue,
+                later => later?,
             };
-
-            let is_for_order = self.is_search(id)
-                && earlier.may_be_of_case(request)
-                && earlier
-                    .scope
-                    .iter()
-                    .any(|line| order.identifiers.contains(&line.subject));
-            let is_usable = history.is_some_and(|history| {
-                let logged = history.logged();
-                history.refusal().is_none()
-                    && history.recall().is_none()
-                    && logged.is_some_and(|logged| order.issued_at <= logged.logged_at)
-            });
-            if is_for_order && (is_usable || is_withdrawn_since(follower, id, order.issued_at)) {
-                searches.insert(id);
+            if let ending @ Some(_) = endings.of(id) {
+                related.push(EarlierFact {
+                    ending,
+                    ..later.fact()
+                });
             }
         }
 
-        searches
+        Some(related)
     }
 }
 
@@ -620,17 +527,47 @@ impl EarlierRequest {
     /// separator, as in "1JS 47-26" for "1 Js 47/26".
     fn may_be_of_case(&self, request: &DisclosureRequest) -> bool {
         self.authority == request.authority
-            && (is_same_reference(&self.reference, &request.reference)
-                || searchable(&self.reference) == searchable(&request.reference))
+            && searchable(&self.reference) == searchable(&request.reference)
     }
-}
 
-/// What an approver has read in the order whose request it compares with earlier ones.
-#[derive(Default)]
-pub(crate) struct PresentOrder {
-    pub(crate) issued_at: Timestamp,
-    /// The pseudonyms of its phone numbers and IP addresses.
-    pub(crate) identifiers: BTreeSet<SubjectPseudonym>,
+    /// Returns whether the authority has this request's records, or may still get them. A request
+    /// that was answered long ago has no `history`.
+    ///
+    /// A correction can recall a request after its delivery. Only the very same order then counts
+    /// as answered, and the reviewers judge the corrected one.
+    fn is_open_or_answered(
+        &self,
+        follower: &LogFollower,
+        history: Option<&RequestHistory>,
+        is_same_order: bool,
+    ) -> bool {
+        let Some(history) = history else {
+            return true;
+        };
+        if history.recall().is_some() || history.refusal().is_some() {
+            return is_same_order && history.delivery().is_some();
+        }
+
+        // While a request is open, a refusal of its repetition must not show whether it has
+        // records.
+        let is_denied = self.is_said_to_have_ended && history.has_selected_nothing();
+        let is_open = !is_denied && follower.log_time() < self.not_after;
+        is_open || !history.releases().is_empty()
+    }
+
+    /// Describes the request for rule R20, as one that is neither answered nor ended.
+    fn fact(&self) -> EarlierFact {
+        EarlierFact {
+            authority: self.authority.clone(),
+            reference: self.reference.clone(),
+            scope: self.scope.clone(),
+            documents: self.documents,
+            answered: false,
+            is_for_last_address: self.last_address_end.is_some(),
+            may_be_repeated: false,
+            ending: None,
+        }
+    }
 }
 
 /// Returns the first day whose budget can apply to a request. This is the current day in log time,
@@ -663,85 +600,6 @@ fn has_same_order(follower: &LogFollower, first: RequestId, second: RequestId) -
         Some(order.ticket.order)
     };
     digest(first).is_some() && digest(first) == digest(second)
-}
-
-/// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
-/// if `later` has the very same order, if the order was annulled or objected to, or if an emergency
-/// was recalled so late that its validation may have been missed.
-fn may_be_corrected(
-    follower: &LogFollower,
-    earlier: RequestId,
-    later: RequestId,
-    law: Option<&Law>,
-) -> bool {
-    let orders = follower.order_history();
-    let history = follower.facts().request(earlier);
-    let recall = history.and_then(RequestHistory::recall);
-    let (Some(recall), Some(case)) = (recall, orders.case(earlier)) else {
-        return false;
-    };
-
-    let later_order = orders.case(later).and_then(|case| case.order());
-    let Some(((order, _), (later_order, _))) = case.order().zip(later_order) else {
-        return false;
-    };
-
-    order.ticket.order != later_order.ticket.order
-        && !is_overruled(case)
-        && !may_lack_validation(case, recall, law)
-}
-
-/// Returns whether an order was annulled or objected to.
-fn is_overruled(case: &CaseHistory) -> bool {
-    case.statements().iter().any(|(statement, _)| {
-        matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
-    })
-}
-
-/// Returns whether the enforcing authority has objected to a request at or after `issued_at`. An
-/// order that was issued later is a new one, which the objection cannot mean.
-fn is_objected_to_since(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
-    let case = follower.order_history().case(request);
-    case.into_iter()
-        .flat_map(CaseHistory::statements)
-        .any(|(statement, place)| {
-            statement.what == Stated::EnforcingObjected && issued_at <= place.logged_at
-        })
-}
-
-/// Adds up the minutes for which a scope asks, over all its subjects and kinds of record.
-fn scope_size(scope: &[ScopeLine]) -> u64 {
-    scope
-        .iter()
-        .map(|line| u64::from(line.to.0.saturating_sub(line.from.0)) * line.categories.len() as u64)
-        .sum()
-}
-
-/// Returns whether an order is an emergency whose `recall` came so late that its validation may
-/// have been missed.
-fn may_lack_validation(case: &CaseHistory, recall: LeafPlace, law: Option<&Law>) -> bool {
-    case.order().is_some_and(|(order, logged)| {
-        order.ticket.priority == TicketPriority::Emergency
-            && logged.logged_at.plus(emergency_correction_time(law)) <= recall.logged_at
-    })
-}
-
-/// Returns the time in which an emergency's recall can count as a correction. Vaults also recall an
-/// emergency that was not validated, so this is at most half of the shortest time that `law` allows
-/// for a validation. The log does not say under which instrument the emergency came.
-fn emergency_correction_time(law: Option<&Law>) -> Duration {
-    law.iter()
-        .flat_map(|law| law.instruments.values())
-        .flat_map(|instrument| {
-            [
-                &instrument.subscriber,
-                &instrument.identification,
-                &instrument.traffic,
-            ]
-        })
-        .filter_map(|terms| terms.as_ref()?.validate_within_hours)
-        .map(|hours| Duration::from_secs(u64::from(hours) * 3600) / 2)
-        .fold(MAX_CORRECTION_TIME, Duration::min)
 }
 
 /// Returns whether `request` replaces an earlier request, either as its later generation or by

@@ -11,7 +11,7 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -63,9 +63,9 @@ pub struct OrderHistory {
     cases: SharedMap<RequestId, Arc<CaseHistory>>,
     /// The digest of each authority's latest logged register entry.
     authorities: Arc<BTreeMap<Name, Digest>>,
-    /// A cache of the latest withdrawal's leaf index, which is read before each share is sent.
+    /// A cache of the latest ending's leaf index, which is read before each share is sent.
     #[serde(skip)]
-    last_withdrawal: Memo<Option<u64>>,
+    last_ending: Memo<Option<u64>>,
 }
 
 /// A snapshot of the logged state on which an approver's evaluation of a case depends. Comparing
@@ -76,9 +76,9 @@ pub struct CaseBasis {
     authorities: Arc<BTreeMap<Name, Digest>>,
     /// The number of logged second looks at the request's decisions.
     second_looks: usize,
-    /// The leaf index of the latest withdrawal of any order, because a withdrawal that is stated
+    /// The leaf index of the latest ending of any order, because an ending that is stated
     /// about one request also stops others.
-    last_withdrawal: Option<u64>,
+    last_ending: Option<u64>,
     /// The case's next deadline, if it has one.
     pub(crate) until: Option<Timestamp>,
 }
@@ -131,19 +131,16 @@ impl OrderHistory {
             case: self.cases.get(&request).cloned(),
             authorities: self.authorities.clone(),
             second_looks: looks,
-            last_withdrawal: *self
-                .last_withdrawal
-                .0
-                .get_or_init(|| self.find_last_withdrawal()),
+            last_ending: *self.last_ending.0.get_or_init(|| self.find_last_ending()),
             until,
         }
     }
 
-    fn find_last_withdrawal(&self) -> Option<u64> {
+    fn find_last_ending(&self) -> Option<u64> {
         self.cases
             .iter()
             .flat_map(|(_, case)| case.statements())
-            .filter(|(statement, _)| statement.what == Stated::Withdrawn)
+            .filter(|(statement, _)| statement.what.ends_order())
             .map(|(_, place)| place.index)
             .max()
     }
@@ -171,14 +168,14 @@ impl OrderHistory {
         Self {
             cases: orders.collect(),
             authorities: self.authorities.clone(),
-            last_withdrawal: Memo::default(),
+            last_ending: Memo::default(),
         }
     }
 
     /// Forgets the order behind a request.
     pub(crate) fn forget_request(&mut self, request: RequestId) {
         self.cases.remove_mut(&request);
-        self.last_withdrawal = Memo::default();
+        self.last_ending = Memo::default();
     }
 
     /// Records a leaf if it is about an order or an authority.
@@ -192,7 +189,7 @@ impl OrderHistory {
                 let statement = CaseStatement::clone(statement);
                 let history = self.history_mut(statement.request);
                 history.statements.push((statement, place));
-                self.last_withdrawal = Memo::default();
+                self.last_ending = Memo::default();
             }
             LeafContent::Panel(decision) => {
                 let decision = PanelDecision::clone(decision);

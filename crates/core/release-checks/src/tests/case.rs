@@ -4,6 +4,8 @@
 mod call_backs;
 mod duplicates;
 mod emergencies;
+mod endings;
+mod endings_model;
 mod enforcing;
 mod last_address;
 mod lead;

@@ -12,7 +12,7 @@ use bailiwick_types::{Digest, Role, codec};
 
 use super::world::{Case, NOON, World, france, name, seat, signing_key};
 use crate::checks::RequestRefusal;
-use crate::earlier_requests::{EarlierRequests, PresentOrder};
+use crate::earlier_requests::{EarlierRequests, Endings};
 use crate::facts::LogFacts;
 use crate::refusal::ReleaseRefusal;
 
@@ -185,28 +185,14 @@ fn forgotten_answered_request_is_still_a_duplicate() {
     assert_eq!(earlier.unread(follower, place), [id]);
     assert!(
         earlier
-            .related_earlier_requests(
-                follower,
-                place,
-                &again,
-                &PresentOrder::default(),
-                None,
-                &|_| false
-            )
+            .related_earlier_requests(follower, place, &again, &Endings::default())
             .is_none(),
         "unread"
     );
 
     earlier.add_fetched(id, &answered.request).unwrap();
     let before = earlier
-        .related_earlier_requests(
-            follower,
-            place,
-            &again,
-            &PresentOrder::default(),
-            None,
-            &|_| false,
-        )
+        .related_earlier_requests(follower, place, &again, &Endings::default())
         .unwrap();
     let answers: Vec<bool> = before.iter().map(|ended| ended.answered).collect();
     assert_eq!(answers, [true]);

@@ -17,7 +17,7 @@ use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use crate::correspondence::coverage::{OtherParts, classify};
-use crate::same_case::is_refused_by_panel;
+use crate::same_case::{is_ended, is_refused_by_panel};
 use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result, repeats};
 
 /// What is known about an order. The default knows nothing, and so allows no denial.
@@ -318,6 +318,9 @@ impl Facts {
     /// only a denial that nothing else forbids is worth their logged look-ups.
     pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
         let (own, parts) = self.check_cleared(view)?;
+        if is_ended(view, &self.requests) {
+            return Err(Obstacle::Ended);
+        }
         if self.outdated.contains(&view.id) {
             return Err(Obstacle::Retracted);
         }
@@ -350,7 +353,11 @@ impl Facts {
             let denies = only_denies(part);
 
             // Outdated records are withheld when their package is made.
-            let is_outdated = self.outdated.contains(&part.request)
+            let has_ended = self
+                .requests
+                .iter()
+                .any(|view| view.id == part.request && is_ended(view, &self.requests));
+            let is_outdated = (has_ended || self.outdated.contains(&part.request))
                 && (denies || matches!(part.status, Status::Searched(_)));
             let withheld = if denies { withheld.clone() } else { None };
             if let Some(status) = withheld.or(is_outdated.then_some(Status::Open)) {

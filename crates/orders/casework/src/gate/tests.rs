@@ -17,6 +17,7 @@ use bailiwick_envelope::assessment::{AssessedDisposition, CaseTerms};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_types::RequestState::{
     Delivered, Escalated, InReview, Incomplete, NoData, Refused, Withdrawn,
@@ -193,6 +194,35 @@ fn a_denial_mentions_an_earlier_retraction_and_is_withheld_after_a_later_one() {
     facts.outdated = vec![views[0].id];
     assert_eq!(letter_about(&facts, &views[0]), Err(Obstacle::Retracted));
     assert_eq!(said(&facts), [Outcome::Open]);
+}
+
+#[test]
+fn no_denial_is_written_once_its_order_has_ended() {
+    let with_ending = |mut view: RequestView, what: &Stated, at| {
+        let by = "anna".parse().unwrap();
+        let statement = CaseStatement::unsigned(view.id, what.clone(), by, at);
+        view.case.as_mut().unwrap().statements.push(statement);
+        view
+    };
+    let denied = part("DE", NoData);
+    let (before, after) = (denied.logged_at, Timestamp(denied.logged_at.0 + 1));
+
+    for what in [Stated::Withdrawn, Stated::Annulled] {
+        let views = [with_ending(denied.clone(), &what, before)];
+        assert_eq!(
+            letter_about(&facts(&views), &views[0]),
+            Err(Obstacle::Ended)
+        );
+        assert_eq!(said(&facts(&views)), [Outcome::Open]);
+
+        // The approvers have judged a request that was entered after a revoked ending.
+        for (at, has_ended) in [(after, true), (before, false)] {
+            let other = with_ending(part("FR", Withdrawn), &what, at);
+            let views = [other, denied.clone()];
+            let obstacle = letter_about(&facts(&views), &denied).err();
+            assert_eq!(obstacle == Some(Obstacle::Ended), has_ended);
+        }
+    }
 }
 
 #[test]

@@ -55,6 +55,9 @@ pub enum Obstacle {
         "since the request was entered, records that it may concern have been retracted or restored"
     )]
     Retracted,
+    /// The order has ended since the request was entered.
+    #[error("the order has been withdrawn, annulled or objected to")]
+    Ended,
     /// See [`Stage::Uncompared`].
     #[error("{NOT_COMPARED}")]
     Uncompared,

@@ -249,6 +249,7 @@ pub(crate) fn statement(language: Language, word: &str) -> &str {
         "annulled" => STATEMENT_ANNULLED,
         "notice-settled" => STATEMENT_NOTICE_SETTLED,
         "withdrawn" => STATEMENT_WITHDRAWN,
+        "reinstated" => STATEMENT_REINSTATED,
         _ => return word,
     })
 }

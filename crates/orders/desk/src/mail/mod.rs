@@ -5,7 +5,7 @@
 //! ```text
 //! incoming           an arriving e-mail's sender, its room and its acknowledgement
 //! vaults             what vaults and reviewers are told of a correction or a withdrawal
-//! withdrawn_answers  the statement that an answered order has been withdrawn
+//! withdrawals        the statement that an order has been withdrawn
 //! outgoing           the e-mails that wait to be sent, and what becomes of them
 //! logged_entry       whether two people have vouched for an authority's address
 //! socket             the calls of the mail service
@@ -24,7 +24,7 @@ pub(super) mod socket;
 #[cfg(test)]
 mod tests;
 pub(super) mod vaults;
-pub(super) mod withdrawn_answers;
+pub(super) mod withdrawals;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

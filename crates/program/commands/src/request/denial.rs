@@ -160,6 +160,10 @@ pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure
         Obstacle::UnreadMail => return held_back(NOT_YET),
         Obstacle::NotEntered => return not_entered(),
         Obstacle::Refused => (NOT_TRUE, "leave out --code".to_owned()),
+        Obstacle::Ended => (
+            "no letter was written",
+            "an order that has ended gets no answer".to_owned(),
+        ),
         Obstacle::Undecided | Obstacle::Unread => (
             NOT_YET,
             format!("`bailiwick request show {id}` says what it waits for"),

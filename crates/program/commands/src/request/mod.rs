@@ -9,6 +9,7 @@ mod denial;
 pub mod letter;
 mod narrow;
 pub mod new;
+mod other_parts;
 mod outline;
 pub mod search;
 pub mod state;

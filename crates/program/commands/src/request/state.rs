@@ -16,6 +16,7 @@ use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use clap::{Args, ValueEnum};
 
+use super::other_parts;
 use crate::caller::Caller;
 use crate::confirmation::ensure_yes;
 use crate::display::{show, summary};
@@ -77,6 +78,9 @@ pub enum StatedWord {
     /// The order says what its original says. State this if you entered it without an officer's
     /// signature, or if a colleague's request found no records.
     Transcribed,
+    /// The order was not withdrawn, annulled or objected to after all. Two people must state this
+    /// within 72 hours, and one of them must be a reviewer of the legal-review committee.
+    Reinstated,
 }
 
 /// Signs and sends a statement.
@@ -112,12 +116,12 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
     ensure_yes(options.yes, &question, "nothing was signed", remedy)?;
     let speaker = Speaker::new(caller.cluster.clone(), caller.profile.name.clone(), key);
     let after = speaker
-        .state(view.request.jurisdiction, view.id, what)
+        .state(view.request.jurisdiction, view.id, what.clone())
         .await
         .or_fail("could not submit the statement")?;
     show(&after, caller.output);
 
-    Ok(())
+    other_parts::state(caller, &speaker, &view, &what).await
 }
 
 /// Refuses a `notice-settled` statement, which says that the subject may be informed, while the
@@ -181,6 +185,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
         StatedWord::NoticeSettled => Stated::NoticeSettled,
         StatedWord::Withdrawn => Stated::Withdrawn,
         StatedWord::Transcribed => Stated::Transcribed,
+        StatedWord::Reinstated => Stated::Reinstated,
     })
 }
 
@@ -228,7 +233,9 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
         Stated::Validated(validation) => {
             return format!("{} validated the order", validation.authority);
         }
-        Stated::Annulled => "a court annulled the order; the request is recalled",
+        Stated::Annulled => {
+            "a court annulled the order; its requests stop, and it cannot be entered again"
+        }
         Stated::NoticeSettled if has_ended => {
             "the order is no longer secret; anybody may be told who issued it and how it ended"
         }
@@ -237,9 +244,12 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
              closed"
         }
         Stated::Withdrawn => {
-            "the authority withdrew the order; an open request ends, and the order cannot be entered again"
+            "the authority withdrew the order; its requests stop, and it cannot be entered again"
         }
         Stated::Transcribed => "the order that was entered says what its original says",
+        Stated::Reinstated => {
+            "the order has not ended after all; once two people have stated this, one of them for the legal-review committee, it can be entered again"
+        }
     };
 
     words.to_owned()
@@ -254,7 +264,8 @@ mod tests {
         let words = StatedWord::value_variants()
             .iter()
             .filter_map(|word| Some(word.to_possible_value()?.get_name().to_owned()));
-        assert!(words.eq(Stated::KNOWN_WORDS.iter().copied()));
+        let known = Stated::KNOWN_WORDS.iter().copied();
+        assert!(words.eq(known.chain([Stated::Reinstated.as_str()])));
     }
 
     #[test]

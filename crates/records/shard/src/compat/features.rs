@@ -352,6 +352,7 @@ features! {
     /// An end that is stored only if it concerns a number is also stored for a retracted one.
     EndsOfRetractedNumbers = 22,
 
-    /// A statement that ends an order recalls every request of that order that is not delivered.
+    /// An order can be annulled at any time. An ending stops every request of its order that is not
+    /// delivered, and has the others in its case assessed again. People can revoke it.
     OrderEndings = 23,
 }

@@ -50,6 +50,13 @@ impl CommandBody {
             Self::ProposeChange(change) if matches!(&**change, Change::Policy(policy) if policy.terms.keeps_numbers_in_use()) => {
                 Feature::NumbersInUse
             }
+            Self::StateCase { statement }
+            | Self::Vouch { statement }
+            | Self::StateByPasskey { statement, .. }
+                if statement.what == Stated::Reinstated =>
+            {
+                Feature::OrderEndings
+            }
             _ if self.has_newer_passkey() => Feature::NewerPasskeys,
             Self::StateCase { statement }
             | Self::Vouch { statement }

@@ -6,6 +6,7 @@ pub(crate) mod awaited;
 pub(crate) mod decisions;
 pub(crate) mod delivery;
 mod empty;
+mod endings;
 pub(crate) mod entry;
 pub(crate) mod evidence;
 pub(crate) mod file_parts;

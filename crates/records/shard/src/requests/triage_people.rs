@@ -22,7 +22,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Timestamp};
 
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
-use super::{intake_notes, recall, triage_row, unanswered};
+use super::{endings, intake_notes, recall, triage_row, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
@@ -59,12 +59,28 @@ pub(crate) fn record_statement(
     service: Option<Name>,
     rules: StatementRules,
 ) -> Result<Outcome, Stop> {
-    if statement.what == Stated::Withdrawn && machine.has(Feature::LateWithdrawals)? {
+    if statement.what == Stated::Reinstated {
         let (row, case) = load_any(machine, &statement.request)?;
-        if !row.state.is_open() {
-            check_speaker(machine, &case, &statement, service.as_ref())?;
-            return record_late_withdrawal(machine, row, case, statement);
+        check_speaker(machine, &case, &statement, service.as_ref())?;
+        return endings::record_revocation(machine, &row, case, statement);
+    }
+
+    if statement.what.ends_order()
+        && let Some((row, Some(case))) =
+            requests::load_at(machine.reader(), &statement.request, machine.stamp)?
+        && endings::is_late(machine, &statement.what, row.state)?
+    {
+        check_speaker(machine, &case, &statement, service.as_ref())?;
+
+        // An intake service may state a withdrawal too, because it can recall any request.
+        let as_service = Grant::new(Right::Intake, statement.by.clone(), statement.key);
+        let is_service = statement.what == Stated::Withdrawn
+            && root(machine.reader())?
+                .is_some_and(|root| root.signers.grants.contains(&as_service));
+        if !is_service {
+            check_allowed(machine.reader(), &case, &statement)?;
         }
+        return endings::record_late(machine, row, case, statement);
     }
 
     // Subjects must also be informed of disclosures without a ticket, so this is the only other
@@ -128,8 +144,16 @@ pub(crate) fn record_statement(
         _ => {}
     }
 
-    let effect = apply_statement(&row, &mut case, &statement, rules, machine.stamp)?;
+    let is_early_annulment = statement.what == Stated::Annulled
+        && row.state.is_open()
+        && machine.has(Feature::OrderEndings)?;
+    let effect = if is_early_annulment {
+        Effect::Moves(RequestState::Withdrawn)
+    } else {
+        apply_statement(&row, &mut case, &statement, rules, machine.stamp)?
+    };
     let what = statement.what.as_str();
+    let ends_order = statement.what.ends_order();
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push(LoggedStatement {
         statement,
@@ -151,43 +175,11 @@ pub(crate) fn record_statement(
         }
     }
 
+    let order = case.ticket.as_ref().map(|ticket| ticket.order);
     requests::save_with(machine, &row, case)?;
-    Ok(case_outcome(leaf_index, &row))
-}
-
-/// Logs the withdrawal of an order whose request is no longer open, so that approvers refuse that
-/// order from now on. Only the first such statement is logged.
-///
-/// A request keeps its state, whether or not it had records. The exception is one whose released
-/// records have yet to be opened, which is recalled. An intake service may state this too, because
-/// it can recall any request.
-fn record_late_withdrawal(
-    machine: &mut Machine<'_>,
-    mut row: RequestRow,
-    mut case: CaseRow,
-    statement: CaseStatement,
-) -> Result<Outcome, Stop> {
-    let as_service = Grant::new(Right::Intake, statement.by.clone(), statement.key);
-    if !root(machine.reader())?.is_some_and(|root| root.signers.grants.contains(&as_service)) {
-        check_allowed(machine.reader(), &case, &statement)?;
+    if ends_order {
+        endings::apply_to_case(machine, &row, order, what)?;
     }
-
-    let is_withdrawal = |known: &&LoggedStatement| known.statement.what == Stated::Withdrawn;
-    if let Some(known) = case.statements.iter().find(is_withdrawal) {
-        return Ok(case_outcome(known.leaf_index, &row));
-    }
-
-    let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
-    if row.state == RequestState::Disclosed {
-        recall::log(machine, statement.request, statement.what.as_str())?;
-        row.apply_event(Event::Recalled);
-    }
-
-    case.statements.push(LoggedStatement {
-        statement,
-        leaf_index,
-    });
-    requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }
 
@@ -610,6 +602,7 @@ fn apply_statement(
         // the delivery.
         Stated::NoticeSettled if awaits_notice(row, case) => {}
         Stated::NoticeSettled => return moves(Event::NoticeSettled),
+        Stated::Reinstated => return Err(illegal_event(state, word)),
     }
 
     Ok(Effect::Fact)

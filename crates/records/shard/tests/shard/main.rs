@@ -23,6 +23,7 @@ mod denials;
 mod directory;
 mod doubtful_records;
 mod ended_cases;
+mod endings;
 mod entries;
 mod erasures;
 mod extensions;

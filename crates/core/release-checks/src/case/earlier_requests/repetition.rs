@@ -12,15 +12,12 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
-use bailiwick_types::{Minute, RequestId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Minute, RequestId, SubjectPseudonym};
 
-use super::{
-    EarlierRequest, EarlierRequests, is_overruled, is_withdrawn_since, requests_logged_before,
-};
+use super::{EarlierRequest, EarlierRequests, requests_logged_before};
 use crate::checks::SignedRetractions;
 use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
-use crate::order_history::CaseHistory;
 
 impl EarlierRequest {
     /// Returns whether `request` has the same authority and case, and one of the same subjects.
@@ -35,118 +32,11 @@ impl EarlierRequest {
     }
 }
 
-/// One request for the case and the subjects of a repetition.
-struct Entry {
-    generation: u32,
-    logged: LeafPlace,
-    recall: Option<LeafPlace>,
-    refusal: Option<LeafPlace>,
-    is_released: bool,
-    /// Whether the log says that its order was annulled, objected to or withdrawn.
-    is_stopped: bool,
-}
-
-impl Entry {
-    /// Returns whether the request was recalled, and neither a mistake in a repetition nor a later
-    /// generation among `entries` explains that. A person may have recalled it for a withdrawal.
-    /// `retraction` is the index of the leaf that allows the repetition.
-    fn may_be_withdrawn(&self, entries: &[Self], retraction: u64) -> bool {
-        let Some(recall) = self.recall else {
-            return false;
-        };
-        let mut later_generations = entries
-            .iter()
-            .filter(|later| self.generation < later.generation);
-
-        // A desk recalls a mistyped repetition before it enters the correction.
-        if retraction < self.logged.index {
-            return self.is_released && later_generations.next().is_none();
-        }
-
-        !later_generations.any(|later| {
-            retraction < later.logged.index
-                && later.logged.logged_at <= recall.logged_at
-                && later
-                    .refusal
-                    .is_none_or(|refusal| recall.index < refusal.index)
-        })
-    }
-}
-
 impl EarlierRequests {
     /// Remembers retractions to which the reviewers have agreed, and those that they have undone.
     pub fn add_retractions(&mut self, signed: &SignedRetractions) {
         self.retractions.extend(signed.agreed_ids());
         self.undoings.extend(signed.undone_ids());
-    }
-
-    /// Returns whether `request`, which was logged at `place`, may repeat the request `earlier`. It
-    /// may not if that one or a later one was annulled, objected to or withdrawn. Nor may it if it
-    /// `lacks_validation`, because an emergency's deadline would begin anew.
-    pub(super) fn may_be_repeated(
-        &self,
-        follower: &LogFollower,
-        earlier: RequestId,
-        place: LeafPlace,
-        request: &DisclosureRequest,
-        issued_at: Timestamp,
-        lacks_validation: &dyn Fn(&CaseHistory) -> bool,
-    ) -> bool {
-        let Some(retraction) = self.retraction_between(follower, earlier, place) else {
-            return false;
-        };
-        let case = follower.order_history().case(earlier);
-        if case.is_some_and(lacks_validation) {
-            return false;
-        }
-
-        let history = follower.facts().request(earlier);
-        let Some(first) = history.and_then(RequestHistory::logged) else {
-            return false;
-        };
-        let mut entries = self.entries_before(follower, place, request, issued_at);
-        entries.retain(|entry| first.index <= entry.logged.index);
-        entries.push(Entry {
-            generation: request.generation,
-            logged: place,
-            recall: None,
-            refusal: None,
-            is_released: false,
-            is_stopped: false,
-        });
-
-        !entries
-            .iter()
-            .any(|entry| entry.is_stopped || entry.may_be_withdrawn(&entries, retraction))
-    }
-
-    /// Lists the requests before `place` that have the case of `request` and one of its subjects.
-    fn entries_before(
-        &self,
-        follower: &LogFollower,
-        place: LeafPlace,
-        request: &DisclosureRequest,
-        issued_at: Timestamp,
-    ) -> Vec<Entry> {
-        let mut entries = Vec::new();
-        for (id, history) in requests_logged_before(follower, place) {
-            if let Some(other) = self.requests.get(&id)
-                && other.is_repeated_by(request)
-                && let Some(history) = history
-                && let Some(logged) = history.logged()
-            {
-                entries.push(Entry {
-                    generation: other.generation,
-                    logged,
-                    recall: history.recall(),
-                    refusal: refused_at(history),
-                    is_released: !history.releases().is_empty(),
-                    is_stopped: is_stopped(follower, id, issued_at),
-                });
-            }
-        }
-
-        entries
     }
 
     /// Returns the minutes for which the order of `request` has asked for the current phone number
@@ -203,7 +93,7 @@ impl EarlierRequests {
 
     /// Returns the index of the first leaf between the request `earlier` and `place` with which a
     /// retraction took effect or was undone.
-    fn retraction_between(
+    pub(super) fn retraction_between(
         &self,
         follower: &LogFollower,
         earlier: RequestId,
@@ -248,11 +138,4 @@ fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
         .flatten()
         .any(|end| end.index < place.index);
     is_released || (history.has_selected_nothing() && !is_ended)
-}
-
-/// Returns whether the log says that a request's order was annulled or objected to, or was
-/// withdrawn since `issued_at`.
-fn is_stopped(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
-    let case = follower.order_history().case(request);
-    case.is_some_and(is_overruled) || is_withdrawn_since(follower, request, issued_at)
 }

@@ -12,8 +12,8 @@ use bailiwick_types::{Category, Digest, RequestState, Role};
 
 use super::super::world::{Case, NOON, World, name, seat, signing_key};
 use super::refusing_disposition;
-use super::story::{HOUR, POLICY, Story};
-use crate::earlier_requests::{EarlierRequests, PresentOrder};
+use super::story::{HOUR, Story};
+use crate::earlier_requests::{EarlierRequests, Endings};
 
 /// Rule R20 does not pass while an earlier request is unread. An approver notices a substituted
 /// request, and sees when another authority has asked about the same person.
@@ -127,9 +127,7 @@ fn a_forgotten_request_stops_no_later_order() {
             &world.follower,
             place,
             &again,
-            &PresentOrder::default(),
-            None,
-            &|_| false,
+            &Endings::default(),
         )?;
         Some(related.len())
     };
@@ -184,14 +182,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
-            .related_earlier_requests(
-                follower,
-                place,
-                &again,
-                &PresentOrder::default(),
-                None,
-                &|_| false,
-            )
+            .related_earlier_requests(follower, place, &again, &Endings::default())
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)
@@ -258,26 +249,33 @@ pub(super) fn log_recall(story: &mut Story, case: &Case) {
     });
 }
 
-/// A correction recalls a request whose records were released but not sent. The corrected order may
-/// ask for the same records, and reviewers are told of the first request. The very same order stays
-/// a duplicate, and so does any after an annulment or an objection.
+pub(super) fn log_delivery(story: &mut Story, case: &Case) {
+    story.world.log_leaf(LeafContent::Delivery {
+        request: case.request.id(),
+        count: case.selection.count,
+    });
+}
+
+/// A recall says nothing about an order, so the reviewers judge it again. Only the very same order
+/// stays a duplicate, and only if its records were delivered.
 #[test]
-fn only_a_corrected_order_may_repeat_a_recalled_release() {
+fn a_recalled_release_may_be_repeated_unless_the_same_order_has_its_records() {
     let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
-    for (stated, is_recalled, is_corrected, expected) in [
-        (None, true, true, AssessedDisposition::Review),
-        (None, false, true, duplicate),
-        (None, true, false, duplicate),
-        (Some(Stated::Annulled), true, true, duplicate),
-        (Some(Stated::EnforcingObjected), true, true, duplicate),
+    for (is_delivered, is_recalled, is_corrected, expected) in [
+        (true, true, true, AssessedDisposition::Review),
+        (false, true, true, AssessedDisposition::Review),
+        (false, true, false, AssessedDisposition::Review),
+        (true, true, false, duplicate),
+        (false, false, true, duplicate),
+        (true, false, true, duplicate),
     ] {
-        let row = format!("{stated:?} {is_recalled} {is_corrected}");
+        let row = format!("{is_delivered} {is_recalled} {is_corrected}");
         let mut story = Story::new();
         let filing = story.filing(1);
         let first = story.submit_filing(filing);
         log_release(&mut story, &first);
-        if let Some(stated) = stated {
-            story.log_statement(&first, "otto", stated);
+        if is_delivered {
+            log_delivery(&mut story, &first);
         }
         if is_recalled {
             log_recall(&mut story, &first);
@@ -303,12 +301,13 @@ fn only_a_corrected_order_may_repeat_a_recalled_release() {
 fn an_order_that_was_objected_to_before_its_release_is_not_entered_again() {
     let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
     let review = AssessedDisposition::Review;
+    let to_panel = AssessedDisposition::Escalate { rule: 20 };
     for (stated, change, expected) in [
         (Stated::Notified, "none", review),
         (Stated::EnforcingObjected, "none", duplicate),
         (Stated::EnforcingObjected, "generation", duplicate),
         (Stated::EnforcingObjected, "two lines", duplicate),
-        (Stated::EnforcingObjected, "narrower", review),
+        (Stated::EnforcingObjected, "narrower", to_panel),
         (Stated::EnforcingObjected, "new order", review),
     ] {
         let row = format!("{stated:?} {change}");
@@ -342,46 +341,6 @@ fn an_order_that_was_objected_to_before_its_release_is_not_entered_again() {
 
         let again = story.submit_filing(filing);
         assert_eq!(story.assess(&again), expected, "{row}");
-    }
-}
-
-/// Attack: an emergency is recalled because no judge has validated it. A clerk types it again, so
-/// that its records open with a new deadline for the validation.
-#[test]
-fn an_emergency_that_was_recalled_late_stays_a_duplicate() {
-    for (allowed, hours, is_duplicate) in [
-        (48, 23_u32, false),
-        (48, 24, true),
-        (12, 5, false),
-        (12, 6, true),
-        (96, 24, true),
-    ] {
-        let mut story = Story::new();
-        let setting = format!("validate_within_hours = {allowed}");
-        story
-            .world
-            .use_policy(|_| POLICY.replace("validate_within_hours = 48", &setting));
-
-        let filing = story.emergency_filing();
-        let first = story.submit_filing(filing);
-        log_release(&mut story, &first);
-        story.world.now = NOON.plus(hours * HOUR);
-        log_recall(&mut story, &first);
-
-        let mut filing = story.emergency_filing();
-        filing.attachments = vec![Digest([9; 32])];
-        let again = story.submit_filing(filing);
-        story.world.sync();
-
-        let (_, known_case) = story
-            .world
-            .assemble_case(&again, seat(Role::Workflow, 1))
-            .unwrap();
-        let earlier = known_case.facts().unwrap().earlier.as_ref().unwrap();
-        assert_eq!(
-            earlier[0].answered, is_duplicate,
-            "recalled after {hours} of {allowed} hours"
-        );
     }
 }
 

@@ -1,7 +1,6 @@
 //! Tests that a retraction lets an order be entered once more, and opens nothing that it did not
 //! ask for.
 
-use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::hold::HoldDecision;
 use bailiwick_envelope::leaf::LeafContent;
@@ -9,22 +8,20 @@ use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::retraction::RetractionPhase::{
     self, Final, InEffect, Refused, Undone, Waiting,
 };
-use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::OrderValidation;
 use bailiwick_policy::{Outcome, Reason, Register, RuleId};
-use bailiwick_types::{Category, Digest, Minute, RequestState, Role, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 
 use super::super::retractions::agreed;
 use super::super::world::{Case, NOON, name, seat, signing_key};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
-use super::panel_refusals::panel_clears;
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, Story, register};
 use crate::case::CaseRefusal;
-use crate::checks::{ReleaseLoggedRefusal, SignedRetractions};
+use crate::checks::SignedRetractions;
 use crate::earlier_requests::EarlierRequests;
-use crate::refusal::ReleaseRefusal;
 
 /// Logs steps of a retraction that both committees have signed. `number` tells retractions apart.
 pub(super) fn log_steps(story: &mut Story, number: u8, phases: &[RetractionPhase]) {
@@ -61,23 +58,23 @@ fn log_signed_steps(story: &mut Story, number: u8, phases: &[RetractionPhase], u
     world.earlier.add_retractions(&signed);
 }
 
-fn enter(story: &mut Story, salt: u8) -> Case {
+pub(super) fn enter(story: &mut Story, salt: u8) -> Case {
     let filing = story.filing(salt);
     story.submit_filing(filing)
 }
 
-fn enter_and_release(story: &mut Story, salt: u8) -> Case {
+pub(super) fn enter_and_release(story: &mut Story, salt: u8) -> Case {
     let case = enter(story, salt);
     log_release(story, &case);
     case
 }
 
-fn log_withdrawal(story: &mut Story, case: &Case) {
+pub(super) fn log_withdrawal(story: &mut Story, case: &Case) {
     story.log_statement(case, "desk-1", Stated::Withdrawn);
 }
 
 /// Enters the order as this generation. Its digest changes, as it does whenever a clerk types it.
-fn type_again(story: &mut Story, salt: u8, generation: u32) -> Case {
+pub(super) fn type_again(story: &mut Story, salt: u8, generation: u32) -> Case {
     let mut filing = story.filing(salt);
     filing.attachments = vec![Digest([salt; 32])];
     filing.request.generation = generation;
@@ -174,441 +171,6 @@ fn an_undoing_allows_a_repetition_only_with_both_signatures() {
     }
 }
 
-/// Enters an order that is answered, or that ends without records.
-fn enter_with_result(story: &mut Story, filing: Filing, has_records: bool) -> Case {
-    let (request, ticket) = story.seal(filing);
-    let mut first = story.world.find(&request);
-    if !has_records {
-        first.selection.count = 0;
-    }
-    story.submit_selection(&first, ticket);
-
-    if has_records {
-        log_release(story, &first);
-    } else {
-        let earlier = &mut story.world.earlier;
-        earlier.note_state(request.id(), RequestState::NoData);
-    }
-    first
-}
-
-/// Returns the reason for which R20 refuses a request, if it does.
-fn refusal(story: &mut Story, case: &Case) -> Option<Reason> {
-    findings(story, case)
-        .into_iter()
-        .find_map(|finding| match finding {
-            (RuleId::R20, Outcome::Fail { reason, .. }) => Some(reason),
-            _ => None,
-        })
-}
-
-#[test]
-fn a_withdrawn_order_stays_refused_however_it_is_typed_and_whether_or_not_it_had_records() {
-    for has_records in [true, false] {
-        for (is_retracted, generation) in [(false, 1), (false, 2), (true, 1), (true, 2)] {
-            let mut story = Story::new();
-            let filing = story.filing(1);
-            let first = enter_with_result(&mut story, filing, has_records);
-            log_withdrawal(&mut story, &first);
-            if is_retracted {
-                log_steps(&mut story, 1, &[InEffect]);
-            }
-
-            let again = type_again(&mut story, 2, generation);
-            let row = format!("{has_records} {is_retracted} {generation}");
-            let reason = refusal(&mut story, &again);
-            assert_eq!(reason, Some(Reason::WithdrawnBefore), "{row}");
-        }
-    }
-}
-
-#[test]
-fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_rights_panel() {
-    for is_typed_again in [false, true] {
-        let mut story = Story::new();
-        let mut filing = story.filing(1);
-        filing.request.scope[0].from.0 += 1;
-        let first = enter_with_result(&mut story, filing, true);
-        log_withdrawal(&mut story, &first);
-
-        if is_typed_again {
-            let whole = type_again(&mut story, 2, 1);
-            let reason = Reason::OtherOrderWithdrawn;
-            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
-            assert!(findings(&mut story, &whole).contains(&question));
-            let to_panel = AssessedDisposition::Escalate { rule: 20 };
-            assert_eq!(story.assess(&whole), to_panel);
-        } else {
-            let whole = enter(&mut story, 2);
-            assert_eq!(refusal(&mut story, &whole), Some(Reason::WithdrawnBefore));
-        }
-    }
-}
-
-/// A further search for the number may be the same order typed again, or another one in its file.
-#[test]
-fn no_request_follows_a_withdrawn_search_unnoticed() {
-    for (is_withdrawn, further_search, expected) in [
-        (false, "none", None),
-        (true, "none", Some(Reason::WithdrawnBefore)),
-        (true, "refused", Some(Reason::WithdrawnBefore)),
-        (true, "recalled", Some(Reason::WithdrawnBefore)),
-        (true, "open", Some(Reason::OtherOrderWithdrawn)),
-    ] {
-        let mut story = search::story();
-        let filing = for_current_number(&mut story, 1, NOON, NOON);
-        let searched = search::enter_search(&mut story, filing);
-        story.approve(&searched);
-        let tokens = story.world.search_tokens(&searched);
-        let found = story.world.proof_for_token(&tokens[0]);
-        log_release(&mut story, &searched);
-        if is_withdrawn {
-            log_withdrawal(&mut story, &searched);
-        }
-
-        let mut further = searched.request.clone();
-        further.salt = [9; 32];
-        if further_search != "none" {
-            let case = story.world.select_sessions(&further);
-            story.world.submit_case(&case);
-            story.world.earlier.add(&further);
-            if further_search == "recalled" {
-                log_recall(&mut story, &case);
-            }
-        }
-        if further_search == "refused" {
-            story.world.log_leaf(LeafContent::Refusal {
-                request: further.id(),
-                code: RefusalCode::Duplicate,
-            });
-        }
-
-        // This gives the order another digest than it had in the search.
-        let mut filing = for_current_number(&mut story, 2, NOON, NOON);
-        filing.attachments = vec![Digest([2; 32])];
-        let (request, ticket) = search::seal(&mut story, filing);
-        story
-            .world
-            .store_search_results(&request, &[(NUMBER, &found)]);
-        let case = story.submit(request, ticket);
-
-        let reason = findings(&mut story, &case)
-            .into_iter()
-            .find_map(|finding| match finding {
-                (RuleId::R20, Outcome::Fail { reason, .. } | Outcome::NeedsHuman { reason }) => {
-                    Some(reason)
-                }
-                _ => None,
-            });
-        assert_eq!(reason, expected, "{is_withdrawn} {further_search}");
-    }
-}
-
-#[test]
-fn a_withdrawal_about_a_later_request_stops_only_the_same_order() {
-    for is_same_order in [true, false] {
-        let mut story = Story::new();
-        let first = enter(&mut story, 1);
-        let later = match is_same_order {
-            true => story.filing(2),
-            false => story.other_case(2),
-        };
-        let later = story.submit_filing(later);
-        assert_eq!(refusal(&mut story, &first), None);
-
-        log_withdrawal(&mut story, &later);
-        let expected = is_same_order.then_some(Reason::WithdrawnBefore);
-        assert_eq!(refusal(&mut story, &first), expected);
-    }
-}
-
-#[test]
-fn a_withdrawal_about_a_later_copy_stops_the_order_however_that_was_typed() {
-    for is_narrower in [false, true] {
-        let mut story = Story::new();
-        let first = enter(&mut story, 1);
-        let mut filing = story.filing(2);
-        filing.attachments = vec![Digest([2; 32])];
-        filing.request.scope[0].from.0 += u32::from(is_narrower);
-        let copy = story.submit_filing(filing);
-        log_withdrawal(&mut story, &copy);
-
-        if is_narrower {
-            let reason = Reason::WithdrawnAfterEntry;
-            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
-            assert!(findings(&mut story, &first).contains(&question));
-        } else {
-            assert_eq!(refusal(&mut story, &first), Some(Reason::WithdrawnBefore));
-        }
-    }
-}
-
-/// Attack: a vault withholds the later request about which the withdrawal was stated.
-#[test]
-fn an_order_does_not_pass_while_a_later_withdrawn_request_is_unread() {
-    let mut story = Story::new();
-    let first = enter(&mut story, 1);
-    let copy = type_again(&mut story, 2, 1);
-    story.world.earlier = EarlierRequests::default();
-    assert_eq!(refusal(&mut story, &first), None);
-
-    log_withdrawal(&mut story, &copy);
-    let reason = refusal(&mut story, &first);
-    assert_eq!(reason, Some(Reason::EarlierNotLookedUp));
-
-    let follower = story.world.case_sources().follower;
-    let history = follower.facts().request(first.request.id()).unwrap();
-    let place = history.logged().unwrap();
-    let to_fetch = EarlierRequests::default().to_fetch(follower, place, &first.request);
-    assert_eq!(to_fetch, [copy.request.id()]);
-}
-
-/// Enters and answers the order for too short a time.
-fn enter_in_part(story: &mut Story) -> Case {
-    let mut filing = story.filing(1);
-    filing.request.scope[0].from.0 += 1;
-    enter_with_result(story, filing, true)
-}
-
-#[test]
-fn a_copy_is_not_released_if_its_reviewers_may_have_missed_the_withdrawal() {
-    for is_approved_first in [true, false] {
-        let mut story = Story::new();
-        let part = enter_in_part(&mut story);
-        let whole = type_again(&mut story, 2, 1);
-        if is_approved_first {
-            story.approve(&whole);
-            log_withdrawal(&mut story, &part);
-        } else {
-            log_withdrawal(&mut story, &part);
-            story.approve(&whole);
-        }
-
-        let refused = story.run_release_checks(&whole).unwrap_err().to_string();
-        assert!(refused.contains("withdrawn after the entry"), "{refused}");
-    }
-}
-
-#[test]
-fn a_withdrawal_after_the_entry_calls_the_panel_too_and_reviewers_cannot_replace_it() {
-    for is_after_entry in [false, true] {
-        let mut story = Story::new();
-        let part = enter_in_part(&mut story);
-        if !is_after_entry {
-            log_withdrawal(&mut story, &part);
-        }
-        let whole = type_again(&mut story, 2, 1);
-        if is_after_entry {
-            log_withdrawal(&mut story, &part);
-        }
-
-        let to_panel = AssessedDisposition::Escalate { rule: 20 };
-        assert_eq!(story.assess(&whole), to_panel, "{is_after_entry}");
-        story.approve(&whole);
-        let refused = story.run_release_checks(&whole).unwrap_err().to_string();
-        assert!(refused.contains("R20"), "{refused}");
-    }
-}
-
-#[test]
-fn an_order_that_another_withdrawal_has_stopped_can_be_entered_again() {
-    let duplicate = Some(Reason::AnsweredBefore);
-    for (steps, expected) in [
-        (&["withdrawal", "recall"][..], None),
-        (&["release", "withdrawal", "recall"], None),
-        (&["release", "withdrawal"], duplicate),
-        (&["release", "recall", "withdrawal"], duplicate),
-        (&["release", "delivery", "withdrawal", "recall"], duplicate),
-        (&["release", "withdrawal", "annulment", "recall"], duplicate),
-    ] {
-        let mut story = Story::new();
-        let part = enter_in_part(&mut story);
-        let enter_whole = |story: &mut Story, salt| {
-            let mut filing = story.filing(salt);
-            filing.attachments = vec![Digest([2; 32])];
-            story.submit_filing(filing)
-        };
-
-        let stopped = enter_whole(&mut story, 2);
-        for step in steps {
-            match *step {
-                "release" => log_release(&mut story, &stopped),
-                "delivery" => log_delivery(&mut story, &stopped),
-                "withdrawal" => log_withdrawal(&mut story, &part),
-                "annulment" => story.log_statement(&stopped, "anna", Stated::Annulled),
-                _ => log_recall(&mut story, &stopped),
-            }
-        }
-
-        let again = enter_whole(&mut story, 3);
-        assert_eq!(refusal(&mut story, &again), expected, "{steps:?}");
-        if expected.is_none() {
-            panel_clears(&mut story, &again);
-            let reason = Reason::WithdrawalCleared;
-            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
-            assert!(findings(&mut story, &again).contains(&question));
-
-            story.approve(&again);
-            story.run_release_checks(&again).unwrap();
-        }
-    }
-}
-
-fn log_delivery(story: &mut Story, case: &Case) {
-    story.world.log_leaf(LeafContent::Delivery {
-        request: case.request.id(),
-        count: case.selection.count,
-    });
-}
-
-#[test]
-fn a_withdrawal_in_another_case_leaves_approvals_in_force() {
-    let mut story = Story::new();
-    let other = story.other_case(2);
-    let other = story.submit_filing(other);
-    let case = enter(&mut story, 1);
-    story.approve(&case);
-
-    log_withdrawal(&mut story, &other);
-    story.run_release_checks(&case).unwrap();
-}
-
-#[test]
-fn a_withdrawal_about_another_request_outdates_a_finished_check() {
-    let mut story = Story::new();
-    let first = enter(&mut story, 1);
-    let later = enter(&mut story, 2);
-    story.approve(&first);
-
-    let seat = seat(Role::Workflow, 1);
-    let approvable = story.world.approvable(&first, seat).unwrap();
-    let release = LeafContent::Release(*approvable.intent());
-    story.world.log_leaf(release);
-    story.log_statement(&later, "desk-1", Stated::Notified);
-    story.world.release_logged(&approvable).unwrap();
-
-    log_withdrawal(&mut story, &later);
-    let outdated = ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated);
-    assert_eq!(
-        story.world.release_logged(&approvable).unwrap_err(),
-        outdated
-    );
-}
-
-#[test]
-fn a_withdrawn_order_is_noticed_although_it_is_typed_again_for_another_account() {
-    let mut story = Story::new();
-    let mut filing = story.filing(1);
-    filing.request.scope[0].subject.0[0] ^= 1;
-    let first = enter_with_result(&mut story, filing, false);
-    log_withdrawal(&mut story, &first);
-
-    let again = type_again(&mut story, 2, 1);
-    let reason = Reason::OtherOrderWithdrawn;
-    let question = (RuleId::R20, Outcome::NeedsHuman { reason });
-    assert!(findings(&mut story, &again).contains(&question));
-}
-
-#[test]
-fn a_withdrawn_order_is_noticed_although_its_reference_has_lost_a_separator() {
-    let mut story = Story::new();
-    let first = enter_and_release(&mut story, 1);
-    log_withdrawal(&mut story, &first);
-
-    let mut filing = story.filing(2);
-    let mistyped = filing.request.reference.replace('/', "");
-    filing.order = filing.order.replace(&filing.request.reference, &mistyped);
-    filing.request.reference = mistyped;
-    let again = story.submit_filing(filing);
-
-    let reason = Reason::OtherOrderWithdrawn;
-    let question = (RuleId::R20, Outcome::NeedsHuman { reason });
-    assert!(findings(&mut story, &again).contains(&question));
-}
-
-#[test]
-fn a_withdrawal_counts_although_its_author_dates_it_before_the_order() {
-    let mut story = Story::new();
-    let first = enter_and_release(&mut story, 1);
-    let backdated = CaseStatement::sign(
-        first.request.id(),
-        Stated::Withdrawn,
-        name("desk-1"),
-        NOON.minus(48 * HOUR),
-        &signing_key("desk-1"),
-    );
-    story
-        .world
-        .log_leaf(LeafContent::Statement(Box::new(backdated)));
-
-    let again = enter(&mut story, 2);
-    assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
-}
-
-#[test]
-fn a_withdrawn_order_stays_refused_although_it_is_dated_after_the_withdrawal() {
-    let mut story = Story::new();
-    let dated_ahead = |story: &mut Story, salt| {
-        let mut filing = story.filing(salt);
-        filing.order = ORDER.replace("2026-11-24T08:00", "2026-11-24T14:00");
-        story.submit_filing(filing)
-    };
-    let first = dated_ahead(&mut story, 1);
-    log_withdrawal(&mut story, &first);
-
-    story.world.now = NOON.plus(3 * HOUR);
-    let again = dated_ahead(&mut story, 2);
-    assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
-}
-
-#[test]
-fn a_withdrawn_order_for_the_current_number_opens_no_later_minute() {
-    for has_records in [true, false] {
-        let mut story = Story::new();
-        let filing = for_current_number(&mut story, 1, NOON, NOON);
-        let first = enter_with_result(&mut story, filing, has_records);
-        log_withdrawal(&mut story, &first);
-
-        let late = NOON.plus(5 * HOUR);
-        story.world.now = late;
-        let again = enter_for_current_number(&mut story, 2, late, late);
-        assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
-    }
-}
-
-#[test]
-fn after_a_false_withdrawal_a_new_order_with_a_later_date_is_answered() {
-    for has_records in [true, false] {
-        let mut story = Story::new();
-        let filing = story.filing(1);
-        let first = enter_with_result(&mut story, filing, has_records);
-        log_withdrawal(&mut story, &first);
-        log_steps(&mut story, 1, &[InEffect]);
-
-        story.world.now = NOON.plus(2 * HOUR);
-        let same = enter(&mut story, 2);
-        let reason = refusal(&mut story, &same).expect("a refusal");
-        assert_eq!(reason, Reason::WithdrawnBefore);
-        assert!(
-            RuleId::R20
-                .demand()
-                .contains("a new order with a later date")
-        );
-        story.world.log_leaf(LeafContent::Refusal {
-            request: same.request.id(),
-            code: RefusalCode::Duplicate,
-        });
-
-        let mut filing = story.filing(3);
-        filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
-        filing.signed_at = story.world.now;
-        let new = story.submit_filing(filing);
-        assert!(is_repetition(&mut story, &new));
-        story.approve(&new);
-        story.run_release_checks(&new).unwrap();
-    }
-}
-
 #[test]
 fn the_words_of_a_recall_are_no_withdrawal() {
     let mut story = Story::new();
@@ -623,36 +185,6 @@ fn the_words_of_a_recall_are_no_withdrawal() {
 
     let corrected = type_again(&mut story, 3, 2);
     assert!(is_repetition(&mut story, &corrected));
-}
-
-#[test]
-fn a_mistyped_repetition_can_be_corrected_but_a_withdrawn_one_cannot() {
-    for (is_released, is_withdrawn, generation, is_allowed) in [
-        (false, false, 1, true),
-        (false, false, 2, true),
-        (true, false, 2, true),
-        (true, false, 1, false),
-        (false, true, 1, false),
-        (false, true, 2, false),
-        (true, true, 2, false),
-    ] {
-        let mut story = Story::new();
-        enter_and_release(&mut story, 1);
-        log_steps(&mut story, 1, &[InEffect]);
-
-        let second = type_again(&mut story, 2, 1);
-        if is_released {
-            log_release(&mut story, &second);
-        }
-        log_recall(&mut story, &second);
-        if is_withdrawn {
-            log_withdrawal(&mut story, &second);
-        }
-
-        let third = type_again(&mut story, 3, generation);
-        let row = format!("{is_released} {is_withdrawn} {generation}");
-        assert_eq!(is_repetition(&mut story, &third), is_allowed, "{row}");
-    }
 }
 
 #[test]
@@ -688,26 +220,9 @@ fn an_order_that_was_stopped_stays_refused() {
     }
 }
 
-#[test]
-fn a_refused_repetition_excuses_no_later_withdrawal() {
-    let mut story = Story::new();
-    let first = enter_and_release(&mut story, 1);
-    log_steps(&mut story, 1, &[InEffect]);
-
-    let mut filing = story.filing(2);
-    filing.request.generation = 2;
-    let request = story.submit_filing(filing).request.id();
-    let code = RefusalCode::Overbroad;
-    story.world.log_leaf(LeafContent::Refusal { request, code });
-    log_recall(&mut story, &first);
-
-    let third = enter(&mut story, 3);
-    assert!(!is_repetition(&mut story, &third));
-}
-
 /// Attack: an emergency is repeated to get a new deadline for its validation.
 #[test]
-fn an_emergency_that_awaits_its_validation_is_not_repeated() {
+fn an_emergency_is_not_repeated_once_its_validation_is_overdue() {
     let mut story = Story::new();
     let filing = story.emergency_filing();
     let first = story.submit_filing(filing);
@@ -750,6 +265,11 @@ fn an_emergency_that_awaits_its_validation_is_not_repeated() {
         }
         log_steps(&mut story, 1, &[InEffect]);
 
+        let in_time = by_police(&mut story, 3);
+        assert!(is_repetition(&mut story, &in_time), "{validation:?}");
+        log_recall(&mut story, &in_time);
+
+        story.world.now = NOON.plus(48 * HOUR);
         let again = by_police(&mut story, 2);
         let found = is_repetition(&mut story, &again);
         assert_eq!(found, is_allowed, "{validation:?}");
@@ -757,12 +277,22 @@ fn an_emergency_that_awaits_its_validation_is_not_repeated() {
 }
 
 /// Enters an order without a period, with a request for the minutes from `from` to `last`.
-fn enter_for_current_number(story: &mut Story, salt: u8, from: Timestamp, last: Timestamp) -> Case {
+pub(super) fn enter_for_current_number(
+    story: &mut Story,
+    salt: u8,
+    from: Timestamp,
+    last: Timestamp,
+) -> Case {
     let filing = for_current_number(story, salt, from, last);
     story.submit_filing(filing)
 }
 
-fn for_current_number(story: &mut Story, salt: u8, from: Timestamp, last: Timestamp) -> Filing {
+pub(super) fn for_current_number(
+    story: &mut Story,
+    salt: u8,
+    from: Timestamp,
+    last: Timestamp,
+) -> Filing {
     let mut filing = story.filing(salt);
     let (head, _) = ORDER.split_once("\"scope\"").unwrap();
     let scope = r#"{"subjects": ["account-1"], "kinds": ["phone"], "purpose": "identify"}"#;

@@ -197,7 +197,10 @@ mod tests {
 
         let page = world.get(REQUEST, &ada).await;
         assert!(page.text.contains("ask a reviewer to show it to you"));
-        assert!(page.text.contains("has withdrawn one in the same case"));
+        assert!(
+            page.text
+                .contains("an order in the same case was withdrawn")
+        );
         let is_asked = page.text.contains("Let the request go on</button>");
         assert!(
             is_asked && !page.text.contains("bailiwick panel"),

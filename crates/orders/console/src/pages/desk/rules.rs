@@ -178,9 +178,9 @@ fn describe_objection(language: Language, objection: Objection) -> RuleObjection
     }
 }
 
-/// Returns the question for the rights panel, if another order in the case was withdrawn. Nothing
+/// Returns the question for the rights panel, if another order in the case has ended. Nothing
 /// in the order itself shows that.
-fn withdrawal_question(language: Language, request: &RequestDetail) -> Option<RuleObjection> {
+fn ending_question(language: Language, request: &RequestDetail) -> Option<RuleObjection> {
     let rule = RuleId::R20.as_str();
     let mut assessments = request.case.iter().flat_map(|case| &case.assessments);
     assessments
@@ -190,7 +190,7 @@ fn withdrawal_question(language: Language, request: &RequestDetail) -> Option<Ru
     Some(RuleObjection {
         name: rule.to_owned(),
         demand: rules::demand(language, rule, "").to_owned(),
-        reason: reasons::reason(language, Reason::OtherOrderWithdrawn),
+        reason: reasons::reason(language, Reason::OtherOrderEnded),
         follows,
         colour,
         refuses: false,
@@ -206,7 +206,7 @@ fn withdrawal_question(language: Language, request: &RequestDetail) -> Option<Ru
 pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<RuleObjection> {
     let request = &file.request;
     if request.state == RequestState::Escalated {
-        return Vec::from_iter(withdrawal_question(visit.language, request));
+        return Vec::from_iter(ending_question(visit.language, request));
     }
 
     let has_failed = matches!(
