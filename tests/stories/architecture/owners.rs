@@ -84,7 +84,6 @@ fn only_the_gate_writes_to_an_authority() {
                 "answer/src/order/mod.rs",
                 "casework/src/gate/mod.rs",
                 "casework/src/letter/writer.rs",
-                "casework/src/whole_order/mod.rs",
                 "console/src/pages/desk/office/erasure.rs",
             ],
         ),

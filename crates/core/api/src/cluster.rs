@@ -39,16 +39,6 @@ impl ClusterDescription {
         self.nodes.iter().find(|node| node.id == id)
     }
 
-    /// Returns the home shards of all jurisdictions.
-    #[deprecated(note = "use `jurisdictions`")]
-    #[doc(hidden)]
-    pub fn home_shards(&self) -> Vec<ShardId> {
-        self.jurisdictions()
-            .into_iter()
-            .map(ShardId::home)
-            .collect()
-    }
-
     /// Returns all jurisdictions, in the order of their home groups.
     pub fn jurisdictions(&self) -> Vec<Jurisdiction> {
         self.groups

@@ -57,14 +57,3 @@ pub mod session;
 pub mod snapshot;
 
 pub use refusal::Refusal;
-
-/// The types of holds and authorities, under the module name of release 8ef5708.
-#[cfg(feature = "full")]
-#[deprecated(note = "use `desk`")]
-#[doc(hidden)]
-pub mod keeping {
-    pub use crate::desk::{
-        AuthorityDetail, AuthorityList, ChangeDetail, ChangeList, ChangeTaken, HoldDetail,
-        HoldList, HoldPart, HoldSigned, OfChange, OfHold, PlaceHold, ProposedChange, RegisterPart,
-    };
-}

@@ -28,7 +28,6 @@ mod consent;
 mod continuity;
 mod custody;
 mod dates;
-mod deprecated;
 mod document;
 mod error;
 mod facts;
@@ -89,16 +88,3 @@ pub use succession::Succession;
 pub use succession_request::{ConsentFile, SuccessionRequest};
 pub use trust::DEFAULT_SETTINGS;
 pub use validity::{CERTIFICATE_DAYS, LIST_DAYS};
-
-#[cfg(feature = "full")]
-#[doc(hidden)]
-#[deprecated(note = "use `Publication`")]
-pub type Published = Publication;
-
-#[doc(hidden)]
-#[deprecated(note = "use `DepartedMember`")]
-pub type Departed = DepartedMember;
-
-#[doc(hidden)]
-#[deprecated(note = "use `ServedJurisdiction`")]
-pub type Served = ServedJurisdiction;

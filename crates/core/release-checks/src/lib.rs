@@ -37,9 +37,6 @@ pub mod keys;
 pub mod release;
 pub mod trust;
 
-#[cfg(feature = "full")]
-mod deprecated;
-
 #[cfg(test)]
 mod tests;
 
@@ -91,23 +88,3 @@ pub use trust::{
 };
 pub use voucher::{ForkEvidence, VouchedCheckpoint};
 pub use witnesses::OutsideWitnesses;
-
-#[doc(hidden)]
-#[deprecated(note = "use `SecondLookEffect`")]
-pub type Reconsidered = SecondLookEffect;
-
-#[doc(hidden)]
-#[deprecated(note = "use `ApprovableRelease`")]
-pub type Approvable = ApprovableRelease;
-
-#[doc(hidden)]
-#[deprecated(note = "use `DestroyedSecret`")]
-pub type Destroyed = DestroyedSecret;
-
-#[doc(hidden)]
-#[deprecated(note = "use `SearchResultSources`")]
-pub type FoundSources<'a> = SearchResultSources<'a>;
-
-#[doc(hidden)]
-#[deprecated(note = "use `SearchResultRefusal`")]
-pub type FoundRefusal = SearchResultRefusal;

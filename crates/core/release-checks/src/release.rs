@@ -697,7 +697,3 @@ impl<'a> Chunks<'a> {
         Ok(self.sealed)
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `ApprovableRelease`")]
-pub type Approvable = ApprovableRelease;

@@ -78,15 +78,6 @@ pub fn open_search_results(
     Ok(FoundAccounts::from_bytes(&opened)?)
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `open_search_results`")]
-pub fn open_found(
-    document: &OrderDocument,
-    file: &SealedFile,
-) -> Result<FoundAccounts, OpenFileError> {
-    open_search_results(document, file)
-}
-
 #[cfg(test)]
 mod tests {
     use rand::SeedableRng;

@@ -27,8 +27,6 @@ pub mod search;
 #[cfg(feature = "full")]
 pub mod session;
 
-#[cfg(feature = "full")]
-mod deprecated;
 mod keys;
 mod prf;
 #[cfg(feature = "full")]
@@ -50,9 +48,6 @@ pub use opening::{
     Contradiction, OpenedRecord, Opening, OpeningError, SelectedRecord, UnfitPartial, UnfitReason,
     UnopenedRecord, open_records, open_records_and_accounts,
 };
-#[doc(hidden)]
-// Earlier releases used this name.
-pub use partial::PreparedPartial as BegunPartial;
 pub use partial::{
     OpenPartialError, PreparedPartial, SignedPartial, VerifiedPartial, open_partial, seal_partial,
 };
@@ -72,13 +67,6 @@ pub use session::{
 // The shared test fixture refers to this crate by its external name.
 #[cfg(test)]
 extern crate self as bailiwick_threshold;
-#[doc(hidden)]
-#[deprecated(note = "use `ResuppliedKeys`")]
-pub type Resupplied<'a> = ResuppliedKeys<'a>;
-
-#[doc(hidden)]
-#[allow(deprecated, reason = "earlier releases offered this path")]
-pub use files::open_found;
 
 #[cfg(test)]
 #[path = "../tests/world/mod.rs"]

@@ -252,7 +252,3 @@ impl<'a> ResuppliedKeys<'a> {
         Ok(SealedPart { role, slot, sealed })
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `ResuppliedKeys`")]
-pub type Resupplied<'a> = ResuppliedKeys<'a>;

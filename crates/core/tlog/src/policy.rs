@@ -34,16 +34,6 @@ pub const MAX_POLICY_LINES: usize = 64;
 /// Cosignatures dated later than this many seconds ahead of the caller's clock do not count.
 pub const FUTURE_SECONDS: u64 = 60;
 
-/// A log's key, and where the log is published.
-#[deprecated(note = "`LogPolicy::logs` returns the keys themselves")]
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PolicyLog {
-    /// The key, whose name is the log's origin.
-    pub verifier: NoteVerifier,
-    /// The URL of the log's files.
-    pub url: Option<String>,
-}
-
 /// A witness that a policy lists, with its name and key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyWitness {

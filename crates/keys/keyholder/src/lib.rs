@@ -21,8 +21,6 @@
 //! docs/auditors/key-holder.md says in which order to read it.
 
 pub mod config;
-#[cfg(feature = "full")]
-mod deprecated;
 mod follow;
 mod keys;
 #[cfg(all(test, feature = "tools"))]
@@ -410,22 +408,6 @@ impl Health for Approver {
             .collect()
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `OutgoingPartial`")]
-pub type Outgoing = OutgoingPartial;
-
-#[doc(hidden)]
-#[deprecated(note = "use `CheckedOrder`")]
-pub type OrderRead = CheckedOrder;
-
-#[doc(hidden)]
-#[deprecated(note = "use `PolicyResult`")]
-pub type PolicyRead = PolicyResult;
-
-#[doc(hidden)]
-#[deprecated(note = "use `RuleResult`")]
-pub type RuleRead = RuleResult;
 
 #[cfg(test)]
 mod tests;

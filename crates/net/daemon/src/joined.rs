@@ -415,10 +415,6 @@ fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std
     Ok(())
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `MemberFolder`")]
-pub type Joined = MemberFolder;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -30,8 +30,6 @@ pub mod access;
 mod compat;
 pub mod config;
 pub mod current;
-#[cfg(feature = "full")]
-mod deprecated;
 pub mod failure;
 mod host;
 pub mod http;

@@ -74,11 +74,3 @@ pub const REVOCATIONS_OVERDUE: Duration = Duration::from_secs(60 * 60);
 pub const EXPIRY_NOTICE: Duration = Duration::from_secs(7 * 24 * 60 * 60);
 /// The interval between log messages that warn of an expiring certificate or revocation list.
 pub const EXPIRY_REMINDER_PERIOD: Duration = Duration::from_secs(6 * 60 * 60);
-
-#[doc(hidden)]
-#[deprecated(note = "payloads are no longer copied")]
-pub const COALESCE_BYTES: usize = 16 << 10;
-
-#[doc(hidden)]
-#[deprecated(note = "every frame has a buffer of its own")]
-pub const COPY_BELOW_BYTES: usize = 4 << 10;

@@ -102,15 +102,6 @@ impl ExpectedPeer {
         Self::role(PeerRole::Edge)
     }
 
-    /// Accepts any vault, edge or witness.
-    #[deprecated(note = "name the role that you expect")]
-    pub fn servers() -> Self {
-        Self {
-            roles: vec![PeerRole::Vault, PeerRole::Edge, PeerRole::Witness],
-            id: None,
-        }
-    }
-
     /// Accepts any peer with this role.
     pub fn role(role: PeerRole) -> Self {
         Self {

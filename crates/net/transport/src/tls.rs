@@ -317,21 +317,6 @@ impl TlsIdentity {
         config_for_peer(&loaded.client, &loaded.server_verifier, expected)
     }
 
-    /// Returns a client configuration for the framed protocol that accepts any vault, edge or
-    /// witness.
-    #[deprecated(note = "use `client_config_for`")]
-    #[allow(deprecated, reason = "its helper is deprecated too")]
-    pub fn client_config(&self) -> Arc<ClientConfig> {
-        self.client_config_for(&ExpectedPeer::servers())
-    }
-
-    /// Returns a client configuration for HTTP that accepts any vault, edge or witness.
-    #[deprecated(note = "use `client_config_http_for`")]
-    #[allow(deprecated, reason = "its helper is deprecated too")]
-    pub fn client_config_http(&self) -> Arc<ClientConfig> {
-        self.client_config_http_for(&ExpectedPeer::servers())
-    }
-
     /// Returns a client configuration for HTTP that accepts only the `expected` server.
     pub fn client_config_http_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();

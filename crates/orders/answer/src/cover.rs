@@ -169,7 +169,3 @@ pub struct Lookup {
     /// The period that was searched.
     pub period: Period,
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `Lookup`")]
-pub type Asked = Lookup;

@@ -221,17 +221,6 @@ pub async fn add_last_addresses_for(
     Ok(())
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `add_last_addresses_for`")]
-pub async fn add_last_addresses(
-    profile: &Profile,
-    cluster: &Cluster,
-    asked: (AskedAccounts<'_>, Minute),
-    holdings: &mut Holdings,
-) -> Result<(), Failure> {
-    add_last_addresses_for(profile, cluster, None, asked, holdings).await
-}
-
 /// Rejects a command's subject if it looks like a phone number, an IP address or an order's
 /// `account(ID)`, and has no records as an account. `asked` contains the subject's marked
 /// spellings.

@@ -18,7 +18,6 @@
 mod algorithm;
 mod ber;
 mod container;
-mod deprecated;
 mod message;
 mod path;
 mod pdf;

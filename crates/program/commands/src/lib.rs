@@ -43,9 +43,6 @@ pub mod proposals;
 mod published_bundle;
 pub mod receipt;
 pub mod record;
-#[doc(hidden)]
-#[deprecated(note = "this module has no public items")]
-pub mod repeated {}
 pub mod report;
 pub mod request;
 pub mod retraction;

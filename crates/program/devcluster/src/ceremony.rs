@@ -72,12 +72,6 @@ pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(),
     Ok(())
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `set_up`")]
-pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), Failure> {
-    set_up(layout, tell).await
-}
-
 /// Initialises the cluster, creates its jurisdictions and enrols everybody. Calling this again
 /// changes nothing.
 pub(super) async fn initialise_cluster(

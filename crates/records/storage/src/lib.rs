@@ -22,7 +22,6 @@ pub mod backup;
 mod chunks;
 mod compat;
 mod damage;
-mod deprecated;
 pub mod disk;
 mod filter;
 mod key;
@@ -56,11 +55,3 @@ pub use wal::{
     Completion, GroupLog, GroupState, LogEnd, LogRecord, LogWriter, SYNC_LATENCY_BOUNDS_US,
     SegmentContents, Wal, WalError, WalOptions, WalStatistics, WrittenBatch, inspect_entries,
 };
-
-#[doc(hidden)]
-#[deprecated(note = "use `Completion`")]
-pub type Done = Completion;
-
-#[doc(hidden)]
-#[deprecated(note = "use `WrittenBatch`")]
-pub type Written = WrittenBatch;

@@ -623,11 +623,3 @@ fn read_entry(
     }
     Ok(Bytes::from(bytes).slice(format::RECORD_HEADER_BYTES..))
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `Completion`")]
-pub type Done = Completion;
-
-#[doc(hidden)]
-#[deprecated(note = "use `WrittenBatch`")]
-pub type Written = WrittenBatch;

@@ -158,21 +158,6 @@ impl Roster {
         &self.certificate
     }
 
-    /// Returns the certificate with the members who are seated at `now`.
-    ///
-    /// # Errors
-    /// [`NotInForce::Vacant`] if a slot has no member.
-    #[deprecated(note = "use `seated_at`")]
-    #[doc(hidden)]
-    pub fn certificate_at(&self, now: Timestamp) -> Result<VerifiedCertificate, NotInForce> {
-        let seated = self.seated_at(now);
-        let is_full = Role::ALL.into_iter().all(|role| {
-            let committee = seated.body().committee(role);
-            committee.members.len() == usize::from(committee.threshold.members())
-        });
-        is_full.then_some(seated).ok_or(NotInForce::Vacant)
-    }
-
     /// Builds the next update for the members to sign. This makes every check except those of
     /// signatures and time.
     ///

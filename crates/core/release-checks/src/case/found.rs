@@ -324,11 +324,3 @@ impl SearchResultSources<'_> {
         erase_by.is_none_or(|erase_by| erase_by <= self.now && !is_kept())
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `SearchResultSources`")]
-pub type FoundSources<'a> = SearchResultSources<'a>;
-
-#[doc(hidden)]
-#[deprecated(note = "use `SearchResultRefusal`")]
-pub type FoundRefusal = SearchResultRefusal;

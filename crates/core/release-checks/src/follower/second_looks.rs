@@ -209,7 +209,3 @@ impl SecondLookEffect {
         })
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `SecondLookEffect`")]
-pub type Reconsidered = SecondLookEffect;

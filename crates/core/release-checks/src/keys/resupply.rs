@@ -156,7 +156,3 @@ impl MemberKeys {
         Ok(CollectedPart { part, refused })
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `CollectedPart`")]
-pub type Collected = CollectedPart;

@@ -763,11 +763,3 @@ impl Outbox {
         }
     }
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `DestroyedSecret`")]
-pub type Destroyed = DestroyedSecret;
-
-#[doc(hidden)]
-#[deprecated(note = "use `Transition`")]
-pub type Next<Fetched> = Transition<Fetched>;

@@ -599,26 +599,6 @@ fn resupply_before_delay_refused() {
     assert!(taken.add_message(&sent, &new.periods[1]).is_err());
 }
 
-#[test]
-#[allow(deprecated, reason = "earlier programs still call this method")]
-fn the_earlier_name_of_add_message_still_checks_and_adds_keys() {
-    let mut world = World::new();
-    let (header, _) = world.session();
-    let (roster, new, id) = replace_member(&mut world, Departure::Lost);
-    world.now = world.now.plus(ROSTER_DELAY);
-
-    let in_force = roster.in_force(&id, world.now).unwrap();
-    let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
-    for number in [2, 3] {
-        let sent = resupply_message(&mut world, &roster, &id, &header, number).unwrap();
-        let unreadable = ResupplyRefusal::Sealed(slot(number));
-        assert_eq!(taken.take(&sent, &new.periods[1]), Err(unreadable));
-        assert_eq!(taken.take(&sent, &new.periods[0]), Ok(()));
-    }
-
-    assert_eq!(taken.missing(), []);
-}
-
 /// Attack: a re-supply message is forged by a vault, by one member in another's name, by the
 /// removed member for its old slot, or by the successor itself.
 #[test]

@@ -260,7 +260,3 @@ pub(crate) fn read_certificate(path: &Path) -> Result<KeyCertificate, KeystoreEr
     let bytes = read_checked(path).map_err(io_error_for(path))?;
     KeyCertificate::from_bytes(&bytes).map_err(|_| damaged_file_error(path, "no certificate"))
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `PeriodKeyStatus`")]
-pub type PeriodRest = PeriodKeyStatus;

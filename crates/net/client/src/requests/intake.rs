@@ -344,23 +344,6 @@ impl Intake {
         })
     }
 
-    /// Lists the labels of a subject's records, without naming a case.
-    ///
-    /// # Errors
-    /// Returns [`CallFailure`].
-    #[deprecated(note = "use `look_up`")]
-    #[doc(hidden)]
-    pub fn labels(
-        &self,
-        jurisdiction: Jurisdiction,
-        subject: SubjectPseudonym,
-        from: Minute,
-        to: Minute,
-        limit: u32,
-    ) -> BoxFuture<'_, Result<LabelList, CallFailure>> {
-        self.look_up(jurisdiction, subject, (from, to), limit, None)
-    }
-
     /// Lists the labels of a subject's records, without opening any. The audit log records the
     /// caller and the case, or that no case was given.
     ///

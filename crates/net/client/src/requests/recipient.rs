@@ -37,11 +37,6 @@ use crate::receipt::Step;
 use crate::requests::received_partials::{ReceivedPartial, open_all};
 use crate::trust::TrustFile;
 
-/// A release that was found in the log.
-#[deprecated(note = "use `receipt::Step`")]
-#[doc(hidden)]
-pub type LoggedRelease = Step;
-
 /// The longest time that one call waits for more partials.
 const WAIT: Duration = Duration::from_secs(1);
 /// How long verified key certificates are cached before the cluster is asked again.

@@ -357,10 +357,6 @@ impl Listener {
     }
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `HealthState`")]
-pub type Standing = HealthState;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -61,10 +61,6 @@ pub struct PrintedPdf {
     pub escaped: BTreeSet<char>,
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `PrintedPdf`")]
-pub type Printed = PrintedPdf;
-
 /// Prints plain text. Indented lines stay indented when they are broken.
 pub fn print(text: &str, title: &str) -> PrintedPdf {
     let mut document = Document::new();

@@ -33,12 +33,6 @@ pub struct Confirmation {
 }
 
 impl Confirmation {
-    /// Works like [`Self::of`], and ignores the look-up.
-    #[deprecated(note = "use `Confirmation::of`")]
-    pub fn new(subjects: &[String], coverage: &HoldCoverage, _: &Holdings) -> Self {
-        Self::of(subjects, coverage)
-    }
-
     /// Sorts the `subjects` by what the holds protect.
     pub fn of(subjects: &[String], coverage: &HoldCoverage) -> Self {
         let mut confirmation = Self::default();

@@ -150,54 +150,6 @@ pub async fn find_whereabouts(
     Ok(whereabouts)
 }
 
-/// Looks up the accounts of an order that was never entered, wherever `order enter` would. `own` is
-/// the order in Bailiwick's format, if it has that. Without it, records of any kind and time count.
-///
-/// # Errors
-/// As [`find_whereabouts`].
-#[doc(hidden)]
-#[deprecated(note = "enter the order, and use `find_whereabouts`")]
-pub async fn look_up_order(
-    profile: &Profile,
-    cluster: &Cluster,
-    order: &OrderSaid,
-    own: Option<&Order>,
-) -> Result<Whereabouts, Failure> {
-    let mut whereabouts = Whereabouts::default();
-    let accounts = accounts_of(order);
-    if accounts.is_empty() {
-        return Ok(whereabouts);
-    }
-
-    let mut line = any_time(Category::ALL.to_vec());
-    if let Some(own) = own {
-        let origin = Origin {
-            forum: own.forum,
-            authority: Some(&own.authority),
-            instrument: Some(&own.instrument),
-        };
-        whereabouts.refusing = origin.refusing(&policies(profile), false);
-
-        let kinds = Vec::from_iter(own.scope.kinds.iter().copied());
-        let (from, to) = own.scope.window_at(now());
-        line = match own.scope.last_address {
-            Some(_) => any_time(kinds),
-            None => scope_line(line.subject, kinds, from, to),
-        };
-    }
-
-    let asked = AskedAccounts {
-        accounts: &accounts,
-        line: &line,
-        case: order.reference.as_deref().unwrap_or_default(),
-    };
-
-    let jurisdictions: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
-    let holdings = look_up(profile, cluster, asked, &jurisdictions).await?;
-    whereabouts.note_holdings(&holdings, &accounts);
-    Ok(whereabouts)
-}
-
 fn any_time(kinds: Vec<Category>) -> ScopeLine {
     let blank = SubjectPseudonym([0; 16]);
     scope_line(blank, kinds, Timestamp(0), Timestamp(u64::MAX))

@@ -43,8 +43,6 @@ use crate::letter_case::one_spelling;
 use crate::standing::{Stage, refusal_of};
 
 pub use doubts::DoubtfulEvents;
-#[allow(deprecated, reason = "the path stays for earlier callers")]
-pub use missing::look_up_order;
 pub use missing::{MissingRequests, find_whereabouts, look_up};
 
 /// The people whom a search found for an order, without the proofs.
@@ -211,12 +209,6 @@ impl WholeOrder<'_> {
         let mut outline = self.describe(|view| facts.check_heard(view).is_ok(), &facts.outdated);
         facts.complete(&mut outline);
         outline
-    }
-
-    /// Describes the order and the state of its requests, without the gate's checks.
-    #[deprecated(note = "use `outline_for`")]
-    pub fn outline(&self) -> Outline {
-        self.describe(|_| true, &[])
     }
 
     fn describe(&self, is_heard: impl Fn(&RequestView) -> bool, outdated: &[RequestId]) -> Outline {

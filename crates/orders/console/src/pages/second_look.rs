@@ -80,10 +80,6 @@ impl LoggedDecision {
     }
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `DecisionStatus`")]
-pub type Standing = DecisionStatus;
-
 /// The status of a logged decision, which determines whether it counts and whether it can be taken
 /// back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

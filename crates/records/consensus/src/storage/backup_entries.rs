@@ -274,14 +274,4 @@ impl Host {
             }
         }
     }
-
-    #[doc(hidden)]
-    #[deprecated(note = "has no effect; set `HostOptions::backup_bytes`")]
-    pub fn keep_entries(&self, _id: GroupId, _limit_bytes: usize, _age: Duration) {}
-
-    #[doc(hidden)]
-    #[deprecated(note = "use `log_entries`")]
-    pub fn kept_entries(&self, id: GroupId, after: u64, last: u64) -> Option<Vec<Bytes>> {
-        self.log_entries(id, after, last)?.map(Result::ok).collect()
-    }
 }

@@ -174,26 +174,6 @@ impl LogFolder {
         self.remove(&offered_file_name(note))
     }
 
-    /// Reads the checkpoints whose leaves have not been seen yet, sorted by name.
-    ///
-    /// # Errors
-    /// [`FolderError`].
-    #[deprecated(note = "checking a mirror reports these checkpoints")]
-    #[doc(hidden)]
-    pub fn offers(&self) -> Result<Vec<SignedCheckpoint>, FolderError> {
-        self.notes(&self.offered_files()?)
-    }
-
-    /// Reads all saved checkpoints, smallest first.
-    ///
-    /// # Errors
-    /// [`FolderError`].
-    #[deprecated(note = "checking a mirror verifies these checkpoints")]
-    #[doc(hidden)]
-    pub fn remembered(&self) -> Result<Vec<SignedCheckpoint>, FolderError> {
-        self.notes(&self.remembered_files()?)
-    }
-
     fn notes(&self, files: &[String]) -> Result<Vec<SignedCheckpoint>, FolderError> {
         files
             .iter()
@@ -373,13 +353,6 @@ impl<T: Tiles> TileTree<T> {
             size,
             recent: Mutex::default(),
         }
-    }
-
-    /// Returns the number of leaves.
-    #[deprecated(note = "keep the size that you passed to `new`")]
-    #[doc(hidden)]
-    pub fn size(&self) -> u64 {
-        self.size
     }
 }
 
