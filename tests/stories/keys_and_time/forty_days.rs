@@ -9,7 +9,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_casework::keys::draw;
 use bailiwick_daemon::files::write_secret;
 use bailiwick_devcluster::layout::{INTAKE, approver};
 use bailiwick_devcluster::stage::home;
@@ -49,7 +48,7 @@ const QUORUMS: [(usize, [&str; 4]); 3] = [
 
 /// Configures every approver to wrap its keys on disk. Only wrapped keys may be backed up.
 fn wrap_keys(root: &Path) -> anyhow::Result<()> {
-    write_secret(&root.join(MASTER), &draw()?)?;
+    write_secret(&root.join(MASTER), &bailiwick_random::bytes::<32>())?;
     for member in USUAL_MEMBERS {
         let config = root.join(format!("{member}/{member}.toml"));
         rewrite(&config, |config| {

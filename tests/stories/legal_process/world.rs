@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use bailiwick_casework::keys::{draw, generate_signing_key};
+use bailiwick_casework::keys::generate_signing_key;
 use bailiwick_commands::setup::NodesFile;
 use bailiwick_daemon::files::write_secret;
 use bailiwick_devcluster::ceremony::{create, settle};
@@ -80,7 +80,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
 
         if is_new(country) {
             let key = root.join(format!("keys/pseudonym-{}.key", country.code));
-            write_secret(&key, &draw()?)?;
+            write_secret(&key, &bailiwick_random::bytes::<32>())?;
         }
     }
 

@@ -159,49 +159,6 @@ impl Clerk {
             ..MissingRequests::default()
         };
         ensure!(missing == expected, "{missing:?}");
-
-        // A jurisdiction that the cluster does not have is not asked for its losses.
-        let places = [self.germany, "BR".parse()?];
-        let inquiry = Inquiry::of_order(&order);
-        let losses = inquiry.losses_anywhere(&self.reach, &places).await?;
-        ensure!(losses.is_empty(), "{losses:?}");
-
-        self.looks_up_without_request(&order).await
-    }
-
-    /// Checks that the look-up for an order without a request keeps to its kinds and period, if
-    /// those are known.
-    #[allow(deprecated, reason = "released programs make this look-up")]
-    async fn looks_up_without_request(&self, order: &OrderSaid) -> anyhow::Result<()> {
-        use bailiwick_casework::whole_order::look_up_order;
-
-        let look_up = async |own: Option<&Order>| {
-            let finding = look_up_order(&self.profile, &self.reach, order, own);
-            Box::pin(finding).await.map_err(failed)
-        };
-        let mut found = Whereabouts::default();
-        for jurisdiction in [self.germany, self.france] {
-            found.note(jurisdiction, "odile", Finding::Records);
-        }
-        ensure!(look_up(None).await? == found, "any record counts");
-
-        let mut nothing = Whereabouts::default();
-        nothing.refusing = [self.france, "US".parse()?].into();
-        found.refusing = nothing.refusing.clone();
-
-        let mut own = Order::parse(&page("config/order.json")?)?;
-        (own.scope.from, own.scope.to) = (window().from, window().to);
-        ensure!(look_up(Some(&own)).await? == found, "the records' period");
-
-        let mut phones = own.clone();
-        phones.scope.kinds = [Category::Phone].into();
-        ensure!(look_up(Some(&phones)).await? == nothing, "another kind");
-
-        // A look-up works by whole days.
-        let two_days = Duration::from_secs(2 * 86_400);
-        own.scope.from = own.scope.from.minus(two_days);
-        own.scope.to = own.scope.to.minus(two_days);
-        ensure!(look_up(Some(&own)).await? == nothing, "an earlier day");
         Ok(())
     }
 

@@ -16,10 +16,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::CertificateDraft;
 
-#[doc(hidden)]
-// The name of `RejectionCode::LogShorter`, which callers of earlier releases compare against.
-pub const LOG_SHORTER: &str = "log_shorter";
-
 /// The stream's header, which identifies the approver and its position in the log.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Attend {

@@ -146,11 +146,6 @@ pub fn waits_for(view: &RequestView) -> Vec<String> {
     describe(&progress(view).steps)
 }
 
-/// Describes the steps of [`unsigned_steps`] for people.
-pub fn unsigned_waits_for(awaited: &[Awaited]) -> Vec<String> {
-    describe(&unsigned_steps(awaited))
-}
-
 fn describe(steps: &[PendingStep]) -> Vec<String> {
     steps.iter().map(ToString::to_string).collect()
 }

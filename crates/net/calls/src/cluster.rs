@@ -484,42 +484,6 @@ impl Cluster {
         })
     }
 
-    /// Calls one node by its address, once. Prefer [`Cluster::send_to_node`], which checks the
-    /// types of the request and the reply.
-    ///
-    /// # Errors
-    /// [`CallFailure`]. The refusal is `NotFound` if the node does not know the operation.
-    pub async fn call_node<Request: Serialize, Reply: DeserializeOwned>(
-        &self,
-        address: &str,
-        operation: Procedure,
-        request: Option<&Request>,
-    ) -> Result<Reply, CallFailure> {
-        self.call_node_within(address, operation, request, ATTEMPT_TIMEOUT)
-            .await
-    }
-
-    /// Calls one node like [`Cluster::call_node`], but with a custom deadline for slow operations.
-    ///
-    /// # Errors
-    /// [`CallFailure`].
-    pub async fn call_node_within<Request: Serialize, Reply: DeserializeOwned>(
-        &self,
-        address: &str,
-        procedure: Procedure,
-        request: Option<&Request>,
-        deadline: Duration,
-    ) -> Result<Reply, CallFailure> {
-        let payload = match request {
-            Some(request) => encode_request(procedure, request)?,
-            None => Bytes::new(),
-        };
-        let asked = self
-            .call_node_bytes(address, procedure, payload, deadline)
-            .await?;
-        decode_reply(procedure, &asked)
-    }
-
     fn call_node_bytes<'a>(
         &'a self,
         address: &'a str,

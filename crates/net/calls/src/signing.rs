@@ -61,24 +61,6 @@ impl Cluster {
     /// the key from [`Cluster::with_signing_key`].
     ///
     /// # Errors
-    /// [`CallFailure`]. Without a key, the rejection has the code `signature-needed`.
-    pub fn call_signed<'a, Request, Reply>(
-        &'a self,
-        shard: ShardId,
-        operation: Procedure,
-        request: Request,
-        action: Action,
-    ) -> BoxFuture<'a, Result<Reply, CallFailure>>
-    where
-        Request: Serialize + Send + 'a,
-        Reply: DeserializeOwned + Send + 'a,
-    {
-        self.ask_signed(shard, SignedCall::new(operation), request, action)
-    }
-
-    /// Works like [`Cluster::call_signed`], but checks the types of the request and the reply.
-    ///
-    /// # Errors
     /// [`SendError`]. Without a key, the rejection has the code `signature-needed`.
     pub fn send_signed<'a, Request, Reply>(
         &'a self,

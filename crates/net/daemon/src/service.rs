@@ -41,32 +41,8 @@ pub fn begin(log: &LogSection) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Loads the service's TLS identity, and watches its files for changes from then on.
-///
-/// # Errors
-/// Returns an error if a file cannot be used.
-pub fn load_identity(files: &TlsFiles, trust_domain: &Name) -> anyhow::Result<Arc<TlsIdentity>> {
-    let tls = TlsIdentity::load(files.clone(), trust_domain.clone())
-        .context("cannot load the TLS identity")?;
-    keep_current(&tls);
-    Ok(tls)
-}
-
-/// Works like [`load_identity`], and keeps the newest revocation lists in the data folder `data`.
-///
-/// # Errors
-/// Returns an error if a file cannot be used.
-pub fn load_identity_in(
-    files: &TlsFiles,
-    trust_domain: &Name,
-    data: &Path,
-) -> anyhow::Result<Arc<TlsIdentity>> {
-    let tls = read_identity(files, trust_domain, data)?;
-    keep_current(&tls);
-    Ok(tls)
-}
-
-/// Works like [`load_identity_in`], for a service that [starts its watcher](watcher::start) itself.
+/// Loads the service's TLS identity, and keeps the newest revocation lists in the data folder
+/// `data`. The service must then [start its watcher](watcher::start).
 ///
 /// # Errors
 /// Returns an error if a file cannot be used.

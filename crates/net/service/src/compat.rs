@@ -7,12 +7,6 @@ use bailiwick_types::RejectionCode;
 use crate::http::ApiError;
 
 impl ApiError {
-    /// Returns whether the service could not read the call's parameters. That is how an earlier
-    /// release refuses a parameter that it does not know.
-    pub fn is_about_parameters(&self) -> bool {
-        self.basic.field == "path, query"
-    }
-
     /// Returns how many records a request matches at least, if it was refused for matching too
     /// many.
     pub fn matched_records(&self) -> Option<u32> {

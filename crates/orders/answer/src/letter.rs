@@ -159,8 +159,3 @@ impl Grounds {
         format!("{sentence} {}", language.of(text::REST_SEPARATELY))
     }
 }
-
-/// Works like [`Grounds::about_part`], if a further reply is due.
-pub fn only_for_part(language: Language) -> &'static str {
-    language.of(text::CONCERNS_ONLY_PART_ORDER)
-}

@@ -61,13 +61,6 @@ impl Refused {
     /// The inbox does not have the case.
     pub const NO_ARRIVAL: Self = Self::missing("arrival", "the desk's inbox does not have it");
 
-    /// Release 1.6.0 did not let a clerk finish a change before its sender's orders were typed.
-    pub const UNTYPED: Self = Self::conflict(
-        "changes",
-        "untyped",
-        "the sender has an unread e-mail or an untyped order, which the change may be about",
-    );
-
     /// Creates the refusal of an event that does not fit the present state.
     pub const fn conflict(field: &'static str, code: &'static str, reason: &'static str) -> Self {
         Self {

@@ -62,16 +62,6 @@ pub fn needs_call_by(steps: &[PendingStep], caller: &Name) -> bool {
     })
 }
 
-/// Works like [`needs_call_by`], for the lines of a request's `waits_for`.
-#[doc(hidden)]
-pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
-    let steps: Vec<PendingStep> = waits_for
-        .iter()
-        .filter_map(|line| PendingStep::from_words(line))
-        .collect();
-    needs_call_by(&steps, caller)
-}
-
 /// Returns the call that a caller of `contact` must know about, given the other requests of an
 /// order.
 ///
@@ -143,10 +133,5 @@ mod tests {
         assert!(!needs_call_by(&call, &name("mila")));
         let transcription = steps(Correction::Transcription(name("mila")));
         assert!(!needs_call_by(&transcription, &name("noah")));
-
-        let lines = ["a step of a later release".to_owned(), call[0].to_string()];
-        assert!(awaits_call_by(&lines, &name("noah")));
-        assert!(!awaits_call_by(&lines, &name("mila")));
-        assert!(!awaits_call_by(&lines[..1], &name("noah")));
     }
 }

@@ -9,9 +9,6 @@ use bailiwick_types::RequestState;
 
 use crate::target::{Reading, read_target};
 
-/// The line that a request's `waits_for` has until its typed order has been compared.
-pub const AWAITED: &str = PendingStep::COMPARISON;
-
 /// The reason why a letter cannot be written yet.
 pub const NOT_COMPARED: &str = "no records were found, and no second person has compared the order's targets with its original";
 

@@ -52,20 +52,12 @@ impl RecipientCard {
     }
 }
 
-/// Reads 32 random bytes from the operating system.
-///
-/// # Errors
-/// This function never fails. It returns a `Result` because earlier releases did.
-pub fn draw() -> anyhow::Result<[u8; 32]> {
-    Ok(bailiwick_random::bytes())
-}
-
 /// Generates an Ed25519 key pair, writes the private key to a new file, and returns the public key.
 ///
 /// # Errors
 /// Fails if the file exists or cannot be written.
 pub fn generate_signing_key(path: &Path) -> anyhow::Result<IdentityKey> {
-    let secret = draw()?;
+    let secret = bailiwick_random::bytes::<32>();
     write_secret(path, &secret)?;
     Ok(IdentityKey::of(&SigningKey::from_bytes(&secret)))
 }
@@ -75,7 +67,7 @@ pub fn generate_signing_key(path: &Path) -> anyhow::Result<IdentityKey> {
 /// # Errors
 /// Fails if the file exists or cannot be written.
 pub fn generate_recipient_key(path: &Path) -> anyhow::Result<EncapsulationKey> {
-    let secret = draw()?;
+    let secret = bailiwick_random::bytes::<32>();
     write_secret(path, &secret)?;
     Ok(DecapsulationKey::from_bytes(&secret).encapsulation_key())
 }

@@ -122,25 +122,6 @@ impl Inquiry {
         Ok(self.select(&losses, bailiwick_client::now()))
     }
 
-    /// Like [`Self::losses`], for those of `jurisdictions` that the cluster has. A letter that must
-    /// not reveal where the records are uses this.
-    ///
-    /// # Errors
-    /// [`CallFailure`] when a partition does not answer.
-    pub async fn losses_anywhere(
-        &self,
-        cluster: &Cluster,
-        jurisdictions: &[Jurisdiction],
-    ) -> Result<Vec<Period>, CallFailure> {
-        let mut losses = Vec::new();
-        for jurisdiction in cluster.describe().await?.jurisdictions() {
-            if jurisdictions.contains(&jurisdiction) {
-                losses.extend(self.losses(cluster, jurisdiction).await?);
-            }
-        }
-        Ok(losses)
-    }
-
     /// Returns whether a jurisdiction has a loss that can affect the result, or does not say in
     /// time that it has none.
     pub async fn is_doubtful(&self, cluster: &Cluster, jurisdiction: Jurisdiction) -> bool {

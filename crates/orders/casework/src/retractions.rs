@@ -143,11 +143,6 @@ impl Retractions {
             .any(|state| lines.iter().any(|line| overlaps(state, line)))
     }
 
-    /// Returns whether any retraction is in effect.
-    pub fn hide_records(&self) -> bool {
-        self.in_effect().next().is_some()
-    }
-
     /// Returns whether a record that a search has found has been retracted since.
     pub fn covers(&self, record: &FoundRecord) -> bool {
         let label = &record.label;
@@ -324,9 +319,9 @@ mod tests {
     #[test]
     fn undoing_a_retraction_outdates_the_results_that_lacked_its_records() {
         let mut undone = retracted(Category::Ip, &[]);
-        assert!(undone.hide_records());
+        assert_eq!(undone.in_effect().count(), 1);
         (undone.0[0].phase, undone.0[0].undone_at) = (RetractionPhase::Undone, Some(day(23)));
-        assert!(!undone.hide_records());
+        assert_eq!(undone.in_effect().count(), 0);
 
         let outdated = [15, 21, 24]
             .map(|on| undone.outdated_at(&entered(on, Category::Ip), AnswerFacts::default()));

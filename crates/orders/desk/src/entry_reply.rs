@@ -397,9 +397,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             let reason = "a vault is too old for it: enter the order when all vaults and approvers are upgraded";
             Problem::new(status, "order.scope.last_address", "upgrade_first", reason)
         }
-        SubmissionError::SecondMinute
-        | SubmissionError::AlreadyReleased(_)
-        | SubmissionError::EntriesUnknown(_) => {
+        SubmissionError::SecondMinute => {
             let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it; otherwise that address needs a new order, and you can enter the phone numbers and the other accounts without it";
             Problem::input("order.scope.last_address", "second_minute", reason)
         }

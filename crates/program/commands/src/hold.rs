@@ -8,7 +8,6 @@ use bailiwick_casework::custody::{self, custodies};
 use bailiwick_casework::further_parts::OrderPart;
 use bailiwick_casework::holds::named::HoldName;
 use bailiwick_casework::holds::{self, NewHold};
-use bailiwick_casework::keys::draw;
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::order_file::signed_part;
 use bailiwick_casework::profile::{policies, pseudonym_key};
@@ -347,7 +346,7 @@ fn order(
         placed_at,
         days: options.days,
     };
-    Ok(hold.order(jurisdiction, &key, draw()?))
+    Ok(hold.order(jurisdiction, &key, bailiwick_random::bytes()))
 }
 
 async fn confirm_step(

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::profile::read_policy;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_envelope::enrolment::Enrolment;
@@ -48,7 +48,7 @@ impl NodesFile {
 /// When the operating system has no randomness.
 pub fn command_key() -> Result<CommandKey, Failure> {
     let mut key = [0; 16];
-    key.copy_from_slice(&draw()?[..16]);
+    key.copy_from_slice(&bailiwick_random::bytes::<16>());
     Ok(CommandKey(key))
 }
 

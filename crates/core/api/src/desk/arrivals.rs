@@ -59,19 +59,6 @@ shapes! {
         pub file: u32,
     }
 
-    /// The jurisdiction in which a request or a hold is entered, and the arrival that it comes
-    /// from.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-    #[serde(deny_unknown_fields)]
-    #[non_exhaustive]
-    pub struct EnterIn {
-        /// The jurisdiction.
-        pub jurisdiction: Jurisdiction,
-        /// The arrival that has the order's files. Once the order is entered, the arrival is no
-        /// longer listed.
-        pub arrival: Option<Digest>,
-    }
-
     /// Files that an authority has sent.
     #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]

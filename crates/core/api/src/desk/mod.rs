@@ -33,7 +33,7 @@ use crate::schema::{enumerations, shapes};
 #[cfg(feature = "full")]
 pub use arrivals::{
     ARRIVAL_BODY_BYTES, ArrivalDetail, ArrivalList, ArrivalNotes, ArrivalTime, Assignment,
-    AuthorityCard, AuthorityCards, CardSearch, EnterIn, Handover, KeptOrder, NewArrival, OfArrival,
+    AuthorityCard, AuthorityCards, CardSearch, Handover, KeptOrder, NewArrival, OfArrival,
     OfArrivalFile, OfArrivalLetter, OfOrderFile, TypedField,
 };
 #[cfg(feature = "full")]

@@ -36,9 +36,8 @@ pub enum TaskKind {
 }
 
 impl TaskKind {
-    /// The kinds of clerk's task that existed in version 05093598. Programs rely on the length of
-    /// this array, so kinds added since are only in [`Self::all`].
-    pub const ALL: [Self; 8] = [
+    /// Every kind, in declaration order.
+    pub const ALL: [Self; 9] = [
         Self::CallBack,
         Self::Correction,
         Self::Signature,
@@ -47,12 +46,8 @@ impl TaskKind {
         Self::Panel,
         Self::Validation,
         Self::Letter,
+        Self::Transcription,
     ];
-
-    /// Returns every kind, in declaration order.
-    pub fn all() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain([Self::Transcription])
-    }
 
     /// Returns the kind's name.
     pub const fn as_str(self) -> &'static str {
@@ -71,7 +66,7 @@ impl TaskKind {
 
     /// Returns the kind with this name.
     pub fn from_word(word: &str) -> Option<Self> {
-        Self::all().find(|kind| kind.as_str() == word)
+        Self::ALL.into_iter().find(|kind| kind.as_str() == word)
     }
 
     /// Returns the task that a step gives the desk's staff, and its deadline, if any. Returns
@@ -109,7 +104,7 @@ pub enum LetterKind {
 }
 
 enumerations! {
-    TaskKind: TaskKind::all().collect::<Vec<_>>();
+    TaskKind: TaskKind::ALL;
     LetterKind: [LetterKind::Letter, LetterKind::AnnexIii];
 }
 

@@ -11,7 +11,7 @@ use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_types::{Digest, RequestId, RequestState, Role, Slot, Timestamp};
 
 use super::world::{HOUR, NOON, World, jurisdiction, name};
-use crate::next_step::{missing_finding, next_step, unsigned_waits_for, waits_for};
+use crate::next_step::{missing_finding, next_step, waits_for};
 
 const SOON: Timestamp = Timestamp(NOON.0 + HOUR);
 
@@ -140,7 +140,6 @@ fn an_unsigned_order_waits_for_its_authority() {
     let next = next_step(&view).unwrap();
     assert!(next.awaited.starts_with("the authority to sign the order"));
     assert!(!next.is_emergency);
-    assert_eq!(unsigned_waits_for(&view.awaited), waits_for(&view));
 }
 
 #[test]

@@ -54,11 +54,6 @@ impl PartitionFacts {
         self.layout().count()
     }
 
-    /// Returns the number of partitions according to the first `size` leaves of the home log.
-    pub fn count_at(&self, size: u64) -> u16 {
-        self.layout_at(size).count()
-    }
-
     /// Returns the jurisdiction's latest layout.
     pub fn layout(&self) -> Layout {
         self.layout_at(u64::MAX)

@@ -103,11 +103,6 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    /// The former name of [`Self::NotEnclosed`].
-    #[doc(hidden)]
-    #[allow(non_upper_case_globals, reason = "it stands for a variant")]
-    pub const AnsweredSeparately: Self = Self::NotEnclosed;
-
     /// Returns the part whose jurisdiction has no records, if the statement says that.
     pub(super) fn denial(&self) -> Option<usize> {
         match self {

@@ -43,7 +43,6 @@ use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
 use crate::cover_note::{AddressNote, CoverNote, must_encrypt, needs_note};
 use crate::declared_thefts::{may_have_hidden, read_declared};
 use crate::disclose::findings::Findings;
-use crate::keys::draw;
 use crate::link_notes::LinkNotes;
 use crate::losses::Inquiry;
 use crate::profile::{Profile, recipient_key};
@@ -812,7 +811,7 @@ pub struct Written {
 /// answer has the same salt. Without that key, the salt is random.
 fn salt(profile: &Profile, request: RequestId) -> Result<Digest, Failure> {
     if profile.recipient_key.is_none() {
-        return Ok(Digest(draw()?));
+        return Ok(Digest(bailiwick_random::bytes()));
     }
     let key = recipient_key(profile)?.to_bytes();
     Ok(hash(HashTag::Salt, |e| {

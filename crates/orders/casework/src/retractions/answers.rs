@@ -77,19 +77,6 @@ pub fn complete_from(
 }
 
 impl Retractions {
-    /// Lists one request for each of a jurisdiction's delivered answers that these retractions have
-    /// put in doubt.
-    ///
-    /// # Errors
-    /// [`CallFailure`] when the vaults do not answer.
-    pub async fn outdated_requests(
-        &self,
-        cluster: &Cluster,
-        jurisdiction: Jurisdiction,
-    ) -> Result<Vec<RequestView>, CallFailure> {
-        Ok(self.wrong_answers(cluster, jurisdiction).await?.delivered)
-    }
-
     /// Finds a jurisdiction's answers that these retractions have put in doubt.
     ///
     /// # Errors

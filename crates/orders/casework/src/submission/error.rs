@@ -33,12 +33,6 @@ pub enum SubmissionError {
     /// The order asks for the last address, and has opened another minute of an account, or still
     /// may.
     SecondMinute,
-    /// This is no longer returned, and means the same as [`Self::SecondMinute`].
-    #[doc(hidden)]
-    AlreadyReleased(Vec<RequestId>),
-    /// This is no longer returned, because an entry waits for no other jurisdiction.
-    #[doc(hidden)]
-    EntriesUnknown(Jurisdiction),
     /// The order has only a date, and its last addresses were disclosed for another text of that
     /// day.
     NeedsTimeOfIssue,
@@ -120,9 +114,7 @@ impl From<SubmissionError> for Failure {
                 "the order asks for the last address, and a vault is too old for that",
                 "enter it again when the operators have upgraded all vaults and approvers",
             ),
-            SubmissionError::SecondMinute
-            | SubmissionError::AlreadyReleased(_)
-            | SubmissionError::EntriesUnknown(_) => Self::refused(
+            SubmissionError::SecondMinute => Self::refused(
                 "nothing was entered",
                 "this order was already entered for an account's last address, and would now open another minute",
                 "withdraw the earlier request if nothing has been released for it; otherwise that address needs a new order, and you can enter the rest with --kind phone or --subject",

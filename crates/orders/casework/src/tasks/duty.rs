@@ -170,7 +170,9 @@ impl From<TaskKind> for Duty {
 impl Duty {
     /// Returns the duty's name in `GET /v1/tasks`, which lists only some duties.
     pub fn kind(self) -> Option<TaskKind> {
-        TaskKind::all().find(|kind| Self::from(*kind) == self)
+        TaskKind::ALL
+            .into_iter()
+            .find(|kind| Self::from(*kind) == self)
     }
 
     /// Returns who carries the duty out.

@@ -306,7 +306,6 @@ letter-undone-late = Wir hatten einige gespeicherte Datensätze der angefragten 
 letter-retractions-unchecked = Eines unserer Systeme hat nicht geantwortet, als dieses Schreiben erstellt wurde. Wir konnten daher nicht prüfen, ob dort Datensätze zurückgenommen oder wiederhergestellt wurden. Diese Antwort kann deshalb unvollständig sein. Das bedeutet nicht, dass dieses System Datensätze enthält, die Ihre Anordnung betreffen.
 letter-reason = Begründung:
 letter-records-enclosed = Anzahl der Datensätze in der beigefügten Antwort: { $records }. Alle Zeiten sind in UTC angegeben.
-letter-concerns-only-part-order = Das betrifft nur einen Teil Ihrer Anordnung. Den übrigen Teil beantworten wir gesondert.
 letter-only-part = Das betrifft nur einen Teil Ihrer Anordnung.
 letter-rest-separately = Den übrigen Teil beantworten wir gesondert.
 

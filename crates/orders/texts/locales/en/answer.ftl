@@ -408,7 +408,6 @@ letter-reason = Reason:
 # Values: $records (number)
 letter-records-enclosed = Number of records in the enclosed answer: { $records }. All times are in UTC.
 
-letter-concerns-only-part-order = This concerns only part of your order. We answer the rest separately.
 letter-only-part = This concerns only part of your order.
 letter-rest-separately = We answer the rest separately.
 

@@ -310,7 +310,6 @@ letter-undone-late = Nous avions retiré certaines données enregistrées des ty
 letter-retractions-unchecked = L'un de nos systèmes n'a pas répondu lors de la rédaction de cette lettre. Nous n'avons donc pas pu vérifier si des données y ont été retirées ou rétablies. Cette réponse peut donc être incomplète. Cela ne signifie pas que ce système contient des données concernant votre injonction.
 letter-reason = Motif :
 letter-records-enclosed = Nombre de données dans la réponse ci-jointe : { $records }. Toutes les heures sont indiquées en UTC.
-letter-concerns-only-part-order = Cela ne concerne qu'une partie de votre injonction. Nous répondons séparément pour le reste.
 letter-only-part = Cela ne concerne qu'une partie de votre injonction.
 letter-rest-separately = Nous répondons séparément pour le reste.
 

@@ -5,7 +5,6 @@ use std::net::Ipv6Addr;
 use std::path::{Path, PathBuf};
 
 use bailiwick_casework::files::write_new;
-use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{Card, EncryptionKey, Kind};
 use bailiwick_daemon::failure::{Failure, ForFile};
@@ -110,7 +109,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         if *path == paths.tls_key {
             write_new(path, new_tls_key().map_err(refusal(WHAT))?.as_bytes())?;
         } else {
-            write_secret(path, &draw()?).for_file(path)?;
+            write_secret(path, &bailiwick_random::bytes::<32>()).for_file(path)?;
         }
     }
 

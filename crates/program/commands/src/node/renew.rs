@@ -7,7 +7,6 @@
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
 
-use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{is_request_for, new_tls_key, signing_request};
 use bailiwick_ceremony::{Bundle, Card, Renewal};
 use bailiwick_daemon::failure::{Failure, ForFile};
@@ -78,7 +77,7 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
     // `node init` puts this request on any later card.
     write_public(&paths.tls_key.with_file_name("request.pem"), &request)?;
     if card.kind.fetches_bundles() && card.encryption.is_none() && !paths.encryption_key.exists() {
-        let text = Zeroizing::new(hex::encode(draw()?) + "\n");
+        let text = Zeroizing::new(hex::encode(bailiwick_random::bytes::<32>()) + "\n");
         place_like(&paths.encryption_key, &text, &paths.tls_key).for_file(&paths.encryption_key)?;
     }
 

@@ -22,7 +22,7 @@ use bailiwick_casework::custody::{add_last_addresses_for, custodies_of_request, 
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
-use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::order_file::{attachment, read_order, read_text};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::plan::{Demand, Lookups, Options, Plan, Warning, plan};
@@ -229,8 +229,13 @@ pub fn run(verb: &OrderVerb, global: &GlobalOptions) -> Result<(), Failure> {
             found::check_signable(profile, file)?;
             let text = read_text(file)?;
             let key = read_signing_key(key).for_file(key)?;
-            let package = sign_order(&text, draw()?, &key, bailiwick_client::now())
-                .map_err(|error| order_failure(file, &error))?;
+            let package = sign_order(
+                &text,
+                bailiwick_random::bytes(),
+                &key,
+                bailiwick_client::now(),
+            )
+            .map_err(|error| order_failure(file, &error))?;
             write(&package, out, "signed", output)
         }
         OrderVerb::Validate {
@@ -562,7 +567,7 @@ fn build_request(
         entered_by: profile.name.clone(),
         recipient,
         now: bailiwick_client::now(),
-        salts: [draw()?, draw()?],
+        salts: [bailiwick_random::bytes(), bailiwick_random::bytes()],
         sends_files: true,
     };
     make(entry).map_err(|error| order_failure(file, &error))
@@ -604,8 +609,13 @@ pub async fn submit_synthetic(
     recipient: Recipient,
     file: &Path,
 ) -> Result<RequestView, Failure> {
-    let package = sign_order(&order.to_string(), draw()?, key, bailiwick_client::now())
-        .map_err(|error| order_failure(file, &error))?;
+    let package = sign_order(
+        &order.to_string(),
+        bailiwick_random::bytes(),
+        key,
+        bailiwick_client::now(),
+    )
+    .map_err(|error| order_failure(file, &error))?;
     let ask = EnterRequest {
         findings: Some(FINDINGS.to_owned()),
         ..EnterRequest::new(package, recipient.name.clone())

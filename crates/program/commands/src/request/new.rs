@@ -7,7 +7,7 @@ use bailiwick_casework::answer_limits::AnswerLimits;
 use bailiwick_casework::custody::{check_is_account, custodies_of_request};
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::found::AccountCounts;
-use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::order_file::attachment;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_casework::submission::Duplicates;
@@ -154,7 +154,7 @@ pub fn make(
         })
         .collect();
 
-    let mut salt = draw()?;
+    let mut salt = bailiwick_random::bytes::<32>();
     key.cover(&mut scope, &mut salt);
     let document = OrderDocument {
         reference: options.reference.clone(),
@@ -165,7 +165,7 @@ pub fn make(
             .iter()
             .map(|path| attachment(path))
             .collect::<Result<_, _>>()?,
-        salt: draw()?,
+        salt: bailiwick_random::bytes(),
         case: None,
     };
 

@@ -9,7 +9,6 @@ use bailiwick_api::edge::{PhoneInput, PutRecords, RecordInput};
 use bailiwick_casework::disclose::opened::{DisclosedRecord, disclosed};
 use bailiwick_casework::entry::sign_order;
 use bailiwick_casework::files;
-use bailiwick_casework::keys::draw;
 use bailiwick_casework::order_file::order_failure;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::intake::watch_request;
@@ -69,7 +68,7 @@ pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
         let (order, key) = make_order(layout).await?;
         let text = order.to_string();
         let now = bailiwick_client::now();
-        let package = sign_order(&text, draw()?, &key, now)
+        let package = sign_order(&text, bailiwick_random::bytes(), &key, now)
             .map_err(|error| order_failure(Path::new("the example order"), &error))?;
         Ok(serde_json::to_string(&package).context("cannot write the order")?)
     })
@@ -82,7 +81,7 @@ pub fn file(layout: &Layout) -> LocalBoxFuture<'_, Result<String, Failure>> {
 /// Returns a [`Failure`] if the edge refuses or does not answer.
 pub fn mailed(layout: &Layout) -> LocalBoxFuture<'_, Result<MailedOrder, Failure>> {
     Box::pin(async move {
-        let drawn = draw()?;
+        let drawn = bailiwick_random::bytes::<32>();
         let mut order = prosecutors_order(u16::from_be_bytes([drawn[0], drawn[1]]));
         let register = files::parse(&layout.root().join("register.toml"), Register::parse)?;
         if register.authority(&name(MAILING_COURT.0)).is_some() {
@@ -99,7 +98,7 @@ pub fn mailed(layout: &Layout) -> LocalBoxFuture<'_, Result<MailedOrder, Failure
 async fn make_order(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
     // Use a random account and reference, because approvers would object to a second order in the
     // same case about the same account.
-    let drawn = draw()?;
+    let drawn = bailiwick_random::bytes::<32>();
     let now = bailiwick_client::now();
     let account = format!("example-{}", hex::encode(&drawn[..4]));
     let number = u16::from_be_bytes([drawn[4], drawn[5]]);

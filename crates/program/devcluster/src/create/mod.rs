@@ -10,7 +10,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use bailiwick_casework::keys::draw;
 use bailiwick_daemon::config::{ConsoleSection, LogFormat, LogSection};
 use bailiwick_desk::DeskConfig;
 use bailiwick_transport::TlsFiles;
@@ -139,7 +138,7 @@ impl Maker {
         // `bailiwick dev` does not start this second desk. Scripts for earlier releases do.
         self.write(format!("{INTAKE}/{INTAKE}.toml"), &desk(self.ports))?;
         let mut cluster = [0; 16];
-        cluster.copy_from_slice(&draw()?[..16]);
+        cluster.copy_from_slice(&bailiwick_random::bytes::<16>());
 
         let cluster = ClusterId(cluster);
         let port = self.ports.base();

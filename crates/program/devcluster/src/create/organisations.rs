@@ -4,7 +4,6 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use bailiwick_casework::keys::draw;
 use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{
     Bundle, Card, EncryptionKey, Kind, Organisation, OwnFiles, Passkey, ServedJurisdiction,
@@ -185,14 +184,16 @@ impl Maker {
                 files::create_private_folder(&data)?;
                 identity_key(&data.join(NOTE_KEY))?
             }
-            Kind::Recipient | Kind::Backend | Kind::Auditor => public(&draw()?),
+            Kind::Recipient | Kind::Backend | Kind::Auditor => {
+                public(&bailiwick_random::bytes::<32>())
+            }
             _ => identity_key(&self.key(id))?,
         };
 
         let seed = match kind {
             Kind::Recipient => secret(&self.key(id))?,
             Kind::Desk => secret(&self.key(PANEL_KEY))?,
-            _ => draw()?,
+            _ => bailiwick_random::bytes::<32>(),
         };
 
         let encryption = || EncryptionKey(DecapsulationKey::from_bytes(&seed).encapsulation_key());
@@ -222,7 +223,7 @@ impl Maker {
 
 /// Generates a key, and writes it to a new file.
 fn secret(path: &Path) -> anyhow::Result<[u8; 32]> {
-    let secret = draw()?;
+    let secret = bailiwick_random::bytes::<32>();
     write_secret(path, &secret)?;
     Ok(secret)
 }

@@ -4,7 +4,6 @@
 
 use std::time::{Duration, Instant};
 
-use bailiwick_casework::keys::draw;
 use bailiwick_client::case::PanelPerson;
 use bailiwick_commands::lookup::read;
 use bailiwick_daemon::failure::{Failure, ForFile};
@@ -86,7 +85,7 @@ async fn forged(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
     order["threat"] = json!({"victim": "child", "statement": "no time for questions"});
 
     let begun = Instant::now();
-    let key = SigningKey::from_bytes(&draw()?);
+    let key = SigningKey::from_bytes(&bailiwick_random::bytes());
     let request = court::enter(&stage.layout, &order, &key).await?;
     let code = RefusalCode::Authenticity;
     is_refused(stage, request.id, code).await?;

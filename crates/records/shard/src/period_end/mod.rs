@@ -50,7 +50,7 @@ use capsules::CapsulesRow;
 
 pub(crate) use holders::{holder_ends, request_begins};
 pub(crate) use shredding::{Groups, shred};
-pub use spent::spent_in_groups;
+pub use spent::spent_periods;
 pub(crate) use spent::{
     SpentPeriods, find_spent_periods, is_past_keeping, is_spent, spent_by_home,
 };

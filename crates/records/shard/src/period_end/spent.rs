@@ -74,7 +74,7 @@ pub(crate) fn spent_by_home(
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn spent_in_groups(store: &dyn ReadStore, now: Timestamp) -> Result<Vec<KeyId>, StoreError> {
+pub fn spent_periods(store: &dyn ReadStore, now: Timestamp) -> Result<Vec<KeyId>, StoreError> {
     let mut spent = Vec::new();
     for (number, period) in periods(store)? {
         let is_spent = still_openable(store, number, &period, &[], now)?.is_some();

@@ -71,10 +71,10 @@ pub use crate::partitions::proofs::{policy_proof, unfreeze_proof};
 pub use crate::partitions::signed_holds::{signed_hold, signed_holds};
 pub use crate::period_end::{
     closing, dropped_periods, emptied_lasting_periods, has_dropped as is_dropped, is_lasting,
-    next_erasure, overdue_keys, page as erasures, spent_in_groups as spent_periods,
+    next_erasure, overdue_keys, page as erasures, spent_periods,
 };
 pub use crate::records::block_tree::{blocks_root, is_due as must_cover_blocks, prove_block};
-pub use crate::records::indexes::must_build as must_index;
+pub use crate::records::indexes::must_index;
 pub use crate::records::last_address::last_address;
 pub use crate::records::numbers::expiring::count as expiring_numbers;
 pub use crate::records::numbers::unconfirmed::{
@@ -86,7 +86,7 @@ pub use crate::records::sessions::view as session;
 pub use crate::records::stored_blocks::is_counted as counts_blocks;
 pub use crate::report::further_parts::is_counted;
 pub use crate::report::tally::quarter as report_period;
-pub use crate::requests::awaiting as awaiting_release;
+pub use crate::requests::awaiting_release;
 pub use crate::requests::timers::{is_due as is_timer_due, next_timer};
 pub use crate::requests::triage_people::refused_clearance;
 pub use crate::requests::triage_row::awaiting_assessment;

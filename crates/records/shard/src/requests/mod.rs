@@ -172,7 +172,7 @@ fn members_asked(row: &RequestRow, asks_again: bool) -> Vec<AskedMember> {
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn awaiting(
+pub fn awaiting_release(
     store: &dyn ReadStore,
     role: Role,
     slot: Slot,

@@ -269,7 +269,7 @@ mod tests {
 
     #[test]
     fn every_task_is_translated() {
-        for kind in TaskKind::all() {
+        for kind in TaskKind::ALL {
             for texts in [
                 Language::ALL.map(|language| task(language, kind)),
                 Language::ALL.map(|language| how(language, kind)),

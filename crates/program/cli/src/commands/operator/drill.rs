@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use bailiwick_api::edge::{PhoneInput, RecordInput, RecordStatus};
 use bailiwick_casework::disclose::opened::disclosed;
-use bailiwick_casework::keys::{RecipientCard, draw};
+use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
 use bailiwick_client::intake::{Intake, watch_request};
@@ -195,7 +195,7 @@ struct DrillData {
 
 impl DrillData {
     fn draw() -> Result<Self, Failure> {
-        let drawn = draw()?;
+        let drawn = bailiwick_random::bytes::<32>();
         let [a, b, ..] = drawn;
         let now = bailiwick_client::now().seconds();
         Ok(Self {
@@ -293,7 +293,7 @@ impl<'a> Drill<'a> {
     /// temporarily.
     async fn put(&self, data: &DrillData) -> Result<(), Failure> {
         let mut id = RecordId([0; 16]);
-        id.0.copy_from_slice(&draw()?[..16]);
+        id.0.copy_from_slice(&bailiwick_random::bytes::<16>());
         let at = Timestamp::from_seconds(data.to.minus(WINDOW / 2).seconds());
         let record = RecordInput {
             id: Some(format_record_id(&id)),

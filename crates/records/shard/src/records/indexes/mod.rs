@@ -132,7 +132,7 @@ fn erased_key(index: &PeriodIndex, subject: &SubjectPseudonym) -> Vec<u8> {
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn must_build(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
+pub fn must_index(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError> {
     Ok(store.get(INDEXING, &[])?.is_some() || next_to_index(store, now)?.is_some())
 }
 
