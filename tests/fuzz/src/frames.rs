@@ -16,7 +16,7 @@ mod wire;
 use std::time::Duration;
 
 use bailiwick_client::normalise::record_text::RecordText;
-use bailiwick_client::normalise::{Rules, parse_backend_record};
+use bailiwick_client::normalise::{Rules, parse_record};
 use bailiwick_types::Timestamp;
 use bytes::BytesMut;
 
@@ -63,7 +63,7 @@ fn has_records(body: &[u8]) -> bool {
     let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").expect("a time");
     let mut is_valid = true;
     let split = split::split(body, 1000, |piece| {
-        let general = parse_backend_record(piece.text).map(RecordText::from);
+        let general = parse_record(piece.text).map(RecordText::from);
         if let (Some(usual), Ok(general)) = (&piece.record, &general) {
             let validate = |text: &RecordText<'_>| {
                 let (id, record) = text.validate(&rules, now).ok()?;

@@ -35,14 +35,14 @@ fn group_by_group(
 ) -> anyhow::Result<()> {
     let directory = verify(&file_of(folder, "directory")?)?;
     let entries = NodesFile::load(nodes).map_err(failed)?.nodes;
-    let view = relocate(&mut directory.directory_rows()?, entries.clone())?;
+    let view = relocate(&mut directory.directory_rows()?, entries.clone(), &[])?;
     let voters = &view.directory_voters;
     let learners = view.directory_learners();
     let data = running.root().join("vault-1/data");
     let node = OfflineNode::open(entries[0].id, data.clone())?;
     let snapshot = directory.file.snapshot()?;
     node.restore(GroupId::DIRECTORY, &snapshot, voters, &learners, |rows| {
-        relocate(rows, entries.clone())
+        relocate(rows, entries.clone(), &[])
             .map(drop)
             .map_err(|error| StoreError(error.to_string()))
     })?;

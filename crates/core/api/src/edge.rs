@@ -167,36 +167,15 @@ impl<'de> Deserialize<'de> for Whole {
 }
 
 // Unencrypted records must not reach a log line through `{:?}`.
-redacted_debug!(
-    BackendRecord,
-    RecordInput,
-    PhoneInput,
-    IpInput,
-    EndingInput,
-    NamedEndingInput
-);
+redacted_debug!(BackendRecord, RecordInput, PhoneInput, IpInput, EndingInput);
 
 shapes! {
-    /// A statement that an account no longer has its phone number, and has no new one in the same
-    /// jurisdiction.
-    #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-    #[serde(deny_unknown_fields)]
-    pub struct EndingInput {
-        /// The subject's account id at the service.
-        pub account: String as AccountId,
-        /// The residence under which the number was stored, or the `custody` that the edge returned
-        /// when it stored the number.
-        pub residence: String as CountryCode,
-        /// When the number ended, RFC 3339 with an offset.
-        pub ended_at: String as Instant,
-    }
-
     /// A statement that an account no longer has a phone number. If it names the number or one of
     /// its records, it ends no other number.
     #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
-    pub struct NamedEndingInput as EndingInput {
+    pub struct EndingInput {
         /// The subject's account id at the service.
         pub account: String as AccountId,
         /// The residence under which the number was stored, or the `custody` that the edge returned
@@ -220,14 +199,6 @@ shapes! {
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
-    pub struct PutNamedEndings as PutEndings {
-        /// 1 to 1,000 endings.
-        pub records: Vec<NamedEndingInput>,
-    }
-
-    /// The body of a call that ends phone numbers.
-    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-    #[serde(deny_unknown_fields)]
     pub struct PutEndings {
         /// 1 to 1,000 endings.
         pub records: Vec<EndingInput>,

@@ -521,9 +521,8 @@ mod tests {
     #[test]
     fn an_extended_struct_keeps_the_name_of_its_schema() {
         let mut schemas = Schemas::default();
-        schemas.of::<crate::edge::PutNamedEndings>();
         schemas.of::<crate::desk::MatchedPeople>();
-        for name in ["PutEndings", "EndingInput", "FoundPeople", "FoundBy"] {
+        for name in ["FoundPeople", "FoundBy"] {
             assert!(schemas.0.contains_key(name), "{name}");
         }
     }

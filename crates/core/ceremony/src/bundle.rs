@@ -115,20 +115,15 @@ impl Bundle {
     /// Fails as [`Bundle::check_continues`] and [`Bundle::check_follows`] do.
     pub fn check_replaces(&self, accepted: &Self, now: Timestamp) -> Result<(), CeremonyError> {
         self.check_continues(accepted)?;
-        self.check_follows_at(accepted, now)
+        self.check_follows(accepted, now)
     }
 
     /// Checks that this bundle may replace the one that a machine has accepted.
     ///
     /// # Errors
     /// Fails if it is another bundle, and either organisation's key does not succeed, its version
-    /// is not higher, or its [dates](Self::check_dates) do not fit this machine's clock.
-    pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
-        let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
-        self.check_follows_at(accepted, Timestamp::from_seconds(seconds))
-    }
-
-    fn check_follows_at(&self, accepted: &Self, now: Timestamp) -> Result<(), CeremonyError> {
+    /// is not higher, or its [dates](Self::check_dates) do not fit `now`.
+    pub fn check_follows(&self, accepted: &Self, now: Timestamp) -> Result<(), CeremonyError> {
         if self == accepted {
             return Ok(());
         }

@@ -94,20 +94,6 @@ impl LoggedSteps<'_> {
     }
 }
 
-/// Works like [`check_all_disclosures`], for a log without second looks and searches.
-///
-/// # Errors
-/// [`DisclosuresError`], as there.
-#[doc(hidden)]
-pub fn check_disclosures(
-    log: &[OpenedLeaf],
-    quarter: &Range<u64>,
-    needed: impl Fn(CertificateId, Role) -> Option<u8>,
-    is_signed: impl Fn(&ReleaseIntent) -> bool,
-) -> Result<(), DisclosuresError> {
-    check_all_disclosures(log, quarter, needed, is_signed, |_| false, |_| false)
-}
-
 /// Checks that every disclosure in a quarter is counted. `log` must start at the log's first leaf,
 /// and `quarter` is the range of the quarter's leaf indices.
 ///
@@ -121,7 +107,7 @@ pub fn check_disclosures(
 /// # Errors
 /// [`DisclosuresError`] names the first disclosure that is not counted, or a certificate that is
 /// missing.
-pub fn check_all_disclosures(
+pub fn check_disclosures(
     log: &[OpenedLeaf],
     quarter: &Range<u64>,
     needed: impl Fn(CertificateId, Role) -> Option<u8>,

@@ -25,7 +25,7 @@ pub mod verify;
 pub mod yearly;
 
 pub use counts::Counts;
-pub use disclosures::{DisclosuresError, check_all_disclosures, check_disclosures};
+pub use disclosures::{DisclosuresError, check_disclosures};
 pub use openings::{Heading, Openings, OpeningsError};
 pub use table::{Cell, DisplayRule, Table};
 pub use tables::{Part, Tables};

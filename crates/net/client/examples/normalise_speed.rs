@@ -56,7 +56,7 @@ fn measure(body: &[u8], rules: &Rules) -> (Vec<f64>, usize) {
         let mut rng = rand::rng();
         let records: Vec<_> = parsed
             .into_iter()
-            .filter_map(|record| normalise(record.ok()?, rules, now, &mut rng).ok())
+            .filter_map(|record| normalise(record.ok()?.split().0, rules, now, &mut rng).ok())
             .map(|record| record.pseudonymised(&key))
             .collect();
         taken = std::hint::black_box(records).len();

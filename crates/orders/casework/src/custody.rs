@@ -181,7 +181,7 @@ pub async fn remove_replaced(
 ///
 /// # Errors
 /// Returns [`Failure`] if the profile's trust file cannot be read.
-pub async fn add_last_addresses_for(
+pub async fn add_last_addresses(
     profile: &Profile,
     cluster: &Cluster,
     origin: Option<Origin<'_>>,

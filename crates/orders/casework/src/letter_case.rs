@@ -34,7 +34,7 @@ pub async fn cover_other_cases(
 
     let asked = whole_lives(&lines, now());
     let found = Intake::new(cluster.clone())
-        .accounts_with_records_under((request.jurisdiction, key), &asked, case)
+        .accounts_with_records((request.jurisdiction, key), &asked, case)
         .await;
     let with_records = found.ok().map(|indices| {
         indices

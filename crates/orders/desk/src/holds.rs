@@ -174,7 +174,7 @@ impl Desk {
         let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
         let intake = Intake::new(self.cluster.clone());
         let here = intake
-            .accounts_with_records_under((jurisdiction, key), &lines, case)
+            .accounts_with_records((jurisdiction, key), &lines, case)
             .await?;
         let accounts: Vec<String> = (0..doubtful.len())
             .filter(|index| !here.contains(index))

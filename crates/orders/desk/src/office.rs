@@ -296,7 +296,7 @@ pub(super) async fn look_up(
         let key = &desk.custody(jurisdiction)?.pseudonyms;
         let intake = Intake::new(desk.cluster.clone());
         match intake
-            .accounts_with_records_under((jurisdiction, key), &lines, &case)
+            .accounts_with_records((jurisdiction, key), &lines, &case)
             .await
         {
             Ok(accounts) => found = accounts,

@@ -240,7 +240,7 @@ pub(super) async fn outline(
         searches: &case.searches,
         policies: &policies,
     };
-    let mut outline = whole.outline_for(&facts);
+    let mut outline = whole.outline(&facts);
     outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
 
     // Records that were recalled because of a withdrawal have not been refused.

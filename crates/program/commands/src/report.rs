@@ -27,7 +27,7 @@ use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_release_checks::accounting;
 use bailiwick_report::verify::Files;
 use bailiwick_report::{
-    Cell, Checked, DisplayRule, Openings, OpeningsError, Tables, check, check_all_disclosures,
+    Cell, Checked, DisplayRule, Openings, OpeningsError, Tables, check, check_disclosures,
     check_totals,
 };
 use bailiwick_service::failure::OrFail;
@@ -234,7 +234,7 @@ async fn check_counted(
     let since = log.get(before..).unwrap_or_default();
     let (searches, deleted) = searches(cluster, jurisdiction, since).await?;
     let is_search = |request: &RequestId| searches.contains(request);
-    check_all_disclosures(log, &quarter, needed, is_signed, is_reviewers, is_search)
+    check_disclosures(log, &quarter, needed, is_signed, is_reviewers, is_search)
         .map_err(|error| verification_failure(what(), &error))?;
     check_totals(since.iter().take(opened.leaves.len()))
         .map_err(|error| verification_failure(what(), &error))?;

@@ -11,7 +11,7 @@ use bailiwick_client::normalise::{
     ContentTag, NormalisedEnding, NormalisedRecord, RecordKey, Rules, Unserved, format_record_id,
     former_ending_anywhere,
 };
-use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers_if};
+use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::proposal::RetentionTerms;
@@ -208,7 +208,7 @@ impl Admissions {
         let are_concealed = admitted.records.iter().flatten().any(|valid| {
             valid.is_concealed && valid.record.plaintext.category() == Category::Phone
         });
-        for (index, error) in replaced_numbers_if(accepted, terms, now, are_concealed) {
+        for (index, error) in replaced_numbers(accepted, terms, now, are_concealed) {
             admitted.refuse_as_too_old(index, error);
         }
 

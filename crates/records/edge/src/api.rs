@@ -15,11 +15,11 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use bailiwick_api::edge::{
-    BODY_BYTES, BackendRecord, CheckReply, ErrorBody, FieldError, FieldErrorCode, PutNamedEndings,
+    BODY_BYTES, BackendRecord, CheckReply, ErrorBody, FieldError, FieldErrorCode, PutEndings,
     PutRecords, PutRecordsReply, RecordResult, RecordStatus,
 };
 use bailiwick_api::number_rows::{PutNumbers, PutNumbersReply};
-use bailiwick_client::normalise::parse_named_endings;
+use bailiwick_client::normalise::parse_endings;
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_daemon::clock;
 use bailiwick_service::access::{AccessRole, Service, Table, forbidden, table};
@@ -116,7 +116,7 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             post(check_numbers),
         )
         .with_advice(200, AFTER_CHECK),
-        Route::raw::<PutNamedEndings, PutRecordsReply>(
+        Route::raw::<PutEndings, PutRecordsReply>(
             "/v1/endings",
             "putEndings",
             "End up to 1,000 phone numbers that no new number replaces; each has a result.",
@@ -128,7 +128,7 @@ fn routes() -> Vec<Route<Arc<Edge>>> {
             "Read each result. Send an ending again if its status is `unknown`, or after midnight \
              UTC if its code is `over_budget`. Correct any other that is `refused`.",
         ),
-        Route::raw::<PutNamedEndings, CheckReply>(
+        Route::raw::<PutEndings, CheckReply>(
             "/v1/endings/check",
             "checkEndings",
             "Check the values of up to 1,000 endings. No number is ended or looked up.",
@@ -364,7 +364,7 @@ async fn check_endings(
     State(edge): State<Arc<Edge>>,
     body: Bytes,
 ) -> Result<Json<CheckReply>, Response> {
-    let endings = tokio::task::spawn_blocking(move || parse_named_endings(&body))
+    let endings = tokio::task::spawn_blocking(move || parse_endings(&body))
         .await
         .map_err(stopping)?
         .map_err(bad_request)?;
@@ -379,7 +379,7 @@ async fn put_endings(
     Extension(caller): Extension<Arc<Identity>>,
     body: Bytes,
 ) -> Result<Json<PutRecordsReply>, Response> {
-    let endings = tokio::task::spawn_blocking(move || parse_named_endings(&body))
+    let endings = tokio::task::spawn_blocking(move || parse_endings(&body))
         .await
         .map_err(stopping)?
         .map_err(bad_request)?;

@@ -137,7 +137,7 @@ pub(super) fn combine(own: &mut RecordResult, of_copy: RecordResult) {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_client::normalise::{Rules, Unserved, normalise_named_ending, parse_ending};
+    use bailiwick_client::normalise::{Rules, Unserved, normalise_ending, parse_ending};
 
     use super::*;
 
@@ -173,7 +173,7 @@ mod tests {
         ] {
             let text = format!(r#"{{"account":"a",{fields},"ended_at":1795503600}}"#);
             let now = Timestamp::from_seconds(1_800_000_000);
-            let ending = normalise_named_ending(parse_ending(text.as_bytes())?, &rules, now)?;
+            let ending = normalise_ending(parse_ending(text.as_bytes())?, &rules, now)?;
             let expected = (1, kept_in, ending.at, ending.digits.clone());
 
             for (successors, until) in [(&[][..], Some(Minute(11))), (&[None][..], None)] {
@@ -213,7 +213,7 @@ mod tests {
 
         let input = parse_ending(br#"{"account":"a","residence":"ES","ended_at":1795503600}"#)?;
         let now = Timestamp::from_seconds(1_800_000_000);
-        let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
+        let validate = |rules: &Rules| normalise_ending(input.clone(), rules, now);
         let Err(error) = validate(&rules) else {
             anyhow::bail!("the country is not refused");
         };

@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use bailiwick_api::edge::{
-    BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode, NamedEndingInput, RecordResult,
+    BATCH_RECORDS, CheckedRecord, EndingInput, FieldError, FieldErrorCode, RecordResult,
     RecordStatus,
 };
 use bailiwick_api::numbers::{EndNumbers, ReportEndings};
-use bailiwick_client::normalise::{NormalisedEnding, Rules, normalise_named_ending};
+use bailiwick_client::normalise::{NormalisedEnding, Rules, normalise_ending};
 use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
@@ -56,12 +56,12 @@ impl Edge {
     pub(super) async fn end_numbers(
         self: &Arc<Self>,
         backend: Option<&Name>,
-        inputs: Vec<Result<NamedEndingInput, FieldError>>,
+        inputs: Vec<Result<EndingInput, FieldError>>,
         over_budget: OverBudget,
     ) -> Vec<RecordResult> {
         let now = clock::now();
         let validate =
-            |input: NamedEndingInput| defer_future(now, |now| self.validate_ending(&input, now));
+            |input: EndingInput| defer_future(now, |now| self.validate_ending(&input, now));
         let mut endings: Vec<_> = inputs.into_iter().map(|input| validate(input?)).collect();
         self.metrics.unusable_endings(
             backend,
@@ -83,7 +83,7 @@ impl Edge {
 
     fn validate_ending(
         &self,
-        input: &NamedEndingInput,
+        input: &EndingInput,
         now: Timestamp,
     ) -> Result<NormalisedEnding, FieldError> {
         // A tag of the digits would test a guess, and would match no concealed record.
@@ -98,7 +98,7 @@ impl Edge {
             ));
         }
 
-        let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
+        let validate = |rules: &Rules| normalise_ending(input.clone(), rules, now);
         self.under_rules(validate).or_else(|error| {
             let all_earlier = &self.config.earlier_custody;
             let (mut ending, until) = accept_if_kept(error, all_earlier, &self.rules, |rules| {
@@ -325,10 +325,7 @@ impl Edge {
     }
 
     /// Validates, for a dry run, a report that an account no longer has its phone number.
-    pub(super) fn check_ending(
-        &self,
-        input: Result<NamedEndingInput, FieldError>,
-    ) -> CheckedRecord {
+    pub(super) fn check_ending(&self, input: Result<EndingInput, FieldError>) -> CheckedRecord {
         let ending = input.and_then(|input| self.validate_ending(&input, clock::now()));
         CheckedRecord {
             record: None,

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use axum::response::Response;
 use bailiwick_api::edge::{
-    BackendRecord, CheckedRecord, FieldError, FieldErrorCode, NamedEndingInput, PhoneInput,
+    BackendRecord, CheckedRecord, EndingInput, FieldError, FieldErrorCode, PhoneInput,
     RecordResult, RecordStatus,
 };
 use bailiwick_api::number_rows::{NumberInput, NumberResult, NumberStatus};
@@ -46,7 +46,7 @@ pub(super) struct Translation {
     /// The rows with a number, and the invalid ones.
     pub(super) records: Vec<(usize, Admission)>,
     /// A row's ending in its own custody comes before that in its former one.
-    pub(super) endings: Vec<(usize, NamedEndingInput)>,
+    pub(super) endings: Vec<(usize, EndingInput)>,
 }
 
 impl Edge {
@@ -91,7 +91,7 @@ impl Edge {
 
     /// Returns the endings for a row without a number. It checks both countries first, so that a
     /// row is never refused in part.
-    fn row_endings(&self, row: NumberInput) -> Result<Vec<NamedEndingInput>, FieldError> {
+    fn row_endings(&self, row: NumberInput) -> Result<Vec<EndingInput>, FieldError> {
         let countries = [
             ("residence", Some(row.residence)),
             ("former_custody", row.former_custody),
@@ -99,7 +99,7 @@ impl Edge {
 
         let mut endings = Vec::new();
         for (field, country) in countries.into_iter().filter(|(_, given)| given.is_some()) {
-            let mut ending = NamedEndingInput::default();
+            let mut ending = EndingInput::default();
             (ending.account, ending.ended_at) = (row.account.clone(), row.since.clone());
             ending.residence = country;
             if let Some(error) = self.check_ending(Ok(ending.clone())).error

@@ -8,7 +8,7 @@ use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
 use bailiwick_api::numbers::{EndNumbers, FindNumbers, ReportEndings};
 use bailiwick_client::calls::unknown_operation;
-use bailiwick_client::normalise::parse_named_endings;
+use bailiwick_client::normalise::parse_endings;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::ending::{Ending, EndingKind, WaitingEnding};
 use bailiwick_envelope::numbers::EndingOutcome;
@@ -193,7 +193,7 @@ impl Rig {
         };
         let endings: Vec<_> = accounts.iter().map(ending).collect();
         let body = format!(r#"{{"records":[{}]}}"#, endings.join(","));
-        let inputs = parse_named_endings(body.as_bytes())?;
+        let inputs = parse_endings(body.as_bytes())?;
 
         let backend = name("backend-1");
         let ended = self

@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::edge::{
-    BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode, NamedEndingInput, PutRecords,
-    RecordInput,
+    BATCH_RECORDS, CheckedRecord, EndingInput, FieldError, FieldErrorCode, PutRecords, RecordInput,
 };
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_daemon::failure::Failure;
@@ -37,7 +36,7 @@ pub struct Shown {
     /// The row's contents, if it reports that an account no longer has its phone number. Such a row
     /// has no record.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub ending: Option<NamedEndingInput>,
+    pub ending: Option<EndingInput>,
 }
 
 /// The result of a dry run over a file.
@@ -106,7 +105,7 @@ async fn check_rows(
             Vec::new()
         } else {
             let reply = if has_endings {
-                edge.check_named_endings(&endings(call.records)).await
+                edge.check_endings(&endings(call.records)).await
             } else if source.has_numbers() {
                 edge.check_numbers(&number_rows::call(call.records)).await
             } else {
@@ -186,7 +185,7 @@ impl GivenIds {
 }
 
 impl Checked {
-    fn add(&mut self, line: u64, checked: CheckedRecord, ending: Option<NamedEndingInput>) {
+    fn add(&mut self, line: u64, checked: CheckedRecord, ending: Option<EndingInput>) {
         match &checked.error {
             Some(error) => self.refused.refuse(line, error),
             None => {

@@ -2,9 +2,7 @@
 
 use std::sync::Mutex;
 
-use bailiwick_api::edge::{
-    NamedEndingInput, PutNamedEndings, PutRecords, RecordInput, RecordResult,
-};
+use bailiwick_api::edge::{EndingInput, PutEndings, PutRecords, RecordInput, RecordResult};
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::calls::edge_failure;
@@ -67,7 +65,7 @@ impl Sink for EdgeSink {
             let reply = edge.put_numbers(&number_rows::call(records)).await;
             reply.map(|reply| reply.results.into_iter().map(number_rows::result).collect())
         } else if self.has_endings {
-            let reply = edge.end_named_numbers(&endings(records)).await;
+            let reply = edge.end_numbers(&endings(records)).await;
             reply.map(|reply| reply.results)
         } else {
             let reply = edge.put(&PutRecords { records }).await;
@@ -79,16 +77,16 @@ impl Sink for EdgeSink {
 }
 
 /// Converts rows to the body of a call that ends phone numbers.
-pub(crate) fn endings(rows: Vec<RecordInput>) -> PutNamedEndings {
-    let mut call = PutNamedEndings::default();
+pub(crate) fn endings(rows: Vec<RecordInput>) -> PutEndings {
+    let mut call = PutEndings::default();
     call.records = rows.into_iter().map(ending).collect();
     call
 }
 
 /// Converts a row to a report that an account no longer has its phone number. The edge refuses it
 /// if a value is missing.
-pub(crate) fn ending(row: RecordInput) -> NamedEndingInput {
-    let mut ending = NamedEndingInput::default();
+pub(crate) fn ending(row: RecordInput) -> EndingInput {
+    let mut ending = EndingInput::default();
     (ending.account, ending.residence) = (row.account, row.residence);
     if let Some(phone) = row.phone {
         ending.number = Some(phone.number).filter(|number| !number.is_empty());

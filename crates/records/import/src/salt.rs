@@ -219,7 +219,7 @@ mod tests {
 
             let source = Source::open(file.path())
                 .unwrap()
-                .with_salt_for(Digest([salt; 32]), kinds.to_vec());
+                .with_salt(Digest([salt; 32]), kinds.to_vec());
             Vec::from_iter(source.map(|line| line.unwrap().record.unwrap().id))
         };
 

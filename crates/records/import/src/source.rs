@@ -174,15 +174,10 @@ impl Source {
         })
     }
 
-    /// Gives each IP address that has no id one from `salt` and its position in the file.
+    /// Gives each record of these `kinds` that has no id one from `salt` and its position in the
+    /// file.
     #[must_use]
-    pub fn with_salt(self, salt: Digest) -> Self {
-        self.with_salt_for(salt, vec![Category::Ip])
-    }
-
-    /// Works like [`Source::with_salt`], for the records of these `kinds`.
-    #[must_use]
-    pub fn with_salt_for(mut self, salt: Digest, kinds: Vec<Category>) -> Self {
+    pub fn with_salt(mut self, salt: Digest, kinds: Vec<Category>) -> Self {
         self.salt = Some((salt, kinds));
         self
     }

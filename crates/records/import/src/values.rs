@@ -254,7 +254,14 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
         ));
     }
 
-    let parsed = parse_record(bytes);
+    let parsed = parse_record(bytes).and_then(|record| match record.split() {
+        (record, None) => Ok(record),
+        (_, Some(_)) => Err(FieldError::new(
+            "record",
+            FieldErrorCode::UnknownField,
+            "unknown field former_custody",
+        )),
+    });
     match &parsed {
         Ok(record) if mapping.is_plain() => {
             plain_value(Field::Account, record.account.clone())?;

@@ -193,13 +193,13 @@ fn the_old_key_names_a_new_key_and_then_counts_no_more() {
 
     let mut late = counsel.publish_bundle();
     late.own.version = 1 << 60;
-    assert_refused(late.check_follows(&finished), "has been replaced");
+    assert_refused(late.check_follows(&finished, now()), "has been replaced");
     assert_refused(
         provider.organisation.examine(&rival.publish_roster()),
         "another organisation",
     );
     assert_refused(
-        rival.publish_bundle().check_follows(&finished),
+        rival.publish_bundle().check_follows(&finished, now()),
         "another organisation",
     );
 
@@ -331,7 +331,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
 
     let check = |(roster, bundle): (String, Bundle), reason: &str| {
         assert_refused(provider.organisation.examine(&roster), reason);
-        assert_refused(bundle.check_follows(&candidate.base), reason);
+        assert_refused(bundle.check_follows(&candidate.base, now()), reason);
     };
     for (ids, reason) in [
         (&[][..], "(it has 0)"),
@@ -374,7 +374,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
     bundle.own.needed = Some(2);
     bundle.own.members[3].card.identity = IdentityKey::of(&identity_key("eve"));
     assert_refused(
-        bundle.check_follows(&candidate.base),
+        bundle.check_follows(&candidate.base, now()),
         "3 of its approvers (it has 2)",
     );
 

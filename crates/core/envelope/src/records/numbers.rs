@@ -63,18 +63,9 @@ pub struct CarriedNumbers {
 impl CarriedNumbers {
     /// Returns whether a selection may contain this record, given the records that were checked
     /// before it.
-    pub fn admits(&mut self, scope: &[ScopeLine], label: &Label) -> bool {
-        self.admits_with_doubt(scope, label, false)
-    }
-
-    /// Works like [`Self::admits`]. `is_doubtful` says that the record may be forged, or was stored
-    /// too late to end a number.
-    pub fn admits_with_doubt(
-        &mut self,
-        scope: &[ScopeLine],
-        label: &Label,
-        is_doubtful: bool,
-    ) -> bool {
+    ///
+    /// `is_doubtful` says that the record may be forged, or was stored too late to end a number.
+    pub fn admits(&mut self, scope: &[ScopeLine], label: &Label, is_doubtful: bool) -> bool {
         let is_inside = scope
             .iter()
             .any(|line| line.covers(&label.subject, label.category, label.minute));
@@ -324,13 +315,14 @@ mod tests {
             (&[40], false),
         ] {
             let mut carried = CarriedNumbers::default();
-            let admits = |minute: &u32| carried.admits(&scope, &phone_label(*minute));
+            let admits = |minute: &u32| carried.admits(&scope, &phone_label(*minute), false);
             assert_eq!(minutes.iter().all(admits), is_admitted, "{minutes:?}");
         }
 
         let mut carried = CarriedNumbers::default();
         assert!(
-            carried.admits(&scope, &phone_label(5)) && carried.admits(&scope, &phone_label(30))
+            carried.admits(&scope, &phone_label(5), false)
+                && carried.admits(&scope, &phone_label(30), false)
         );
         assert_eq!(carried.lines(), [line(&[Category::Phone], 5, 10)]);
     }
@@ -347,7 +339,7 @@ mod tests {
         ] {
             let mut carried = CarriedNumbers::default();
             let admits = |(minute, is_doubtful): &(u32, bool)| {
-                carried.admits_with_doubt(&scope, &phone_label(*minute), *is_doubtful)
+                carried.admits(&scope, &phone_label(*minute), *is_doubtful)
             };
             assert_eq!(records.iter().all(admits), is_admitted, "{records:?}");
             assert_eq!(carried.lines(), [line(&[Category::Phone], 3, 10)]);
@@ -357,7 +349,7 @@ mod tests {
     #[test]
     fn only_a_number_that_is_asked_for_is_carried() {
         let admits = |categories: &[Category], label: &Label| {
-            CarriedNumbers::default().admits(&[line(categories, 10, 20)], label)
+            CarriedNumbers::default().admits(&[line(categories, 10, 20)], label, false)
         };
         let address = Label {
             category: Category::Ip,

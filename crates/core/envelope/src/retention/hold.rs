@@ -247,20 +247,6 @@ impl VerifiedHold {
     pub fn place(
         order: HoldOrder,
         root: Digest,
-        decisions: &[HoldDecision],
-        trust: &TrustRoster,
-        quorum: HoldQuorum,
-    ) -> Result<Self, HoldError> {
-        Self::place_signed(order, root, &by_key_files(decisions), trust, quorum)
-    }
-
-    /// Works like [`VerifiedHold::place`], and also counts decisions by passkey.
-    ///
-    /// # Errors
-    /// [`HoldError`] names the first check that fails.
-    pub fn place_signed(
-        order: HoldOrder,
-        root: Digest,
         decisions: &[SignedHoldDecision],
         trust: &TrustRoster,
         quorum: HoldQuorum,
@@ -291,20 +277,6 @@ impl VerifiedHold {
     /// # Errors
     /// Returns [`HoldError`], and leaves the hold unchanged.
     pub fn follow(
-        &mut self,
-        statement: &HoldStatement,
-        decisions: &[HoldDecision],
-        trust: &TrustRoster,
-        quorum: HoldQuorum,
-    ) -> Result<(), HoldError> {
-        self.follow_signed(statement, &by_key_files(decisions), trust, quorum)
-    }
-
-    /// Works like [`VerifiedHold::follow`], and also counts decisions by passkey.
-    ///
-    /// # Errors
-    /// Returns [`HoldError`], and leaves the hold unchanged.
-    pub fn follow_signed(
         &mut self,
         statement: &HoldStatement,
         decisions: &[SignedHoldDecision],
@@ -367,10 +339,6 @@ impl VerifiedHold {
     pub fn is_live(&self, now: Timestamp) -> bool {
         now < self.until
     }
-}
-
-fn by_key_files(decisions: &[HoldDecision]) -> Vec<SignedHoldDecision> {
-    decisions.iter().copied().map(Into::into).collect()
 }
 
 fn check_lifetime(from: Timestamp, until: Timestamp) -> Result<(), HoldError> {

@@ -53,7 +53,8 @@ fn place(
     trust.legal_review.members[0].reviewers[0].person = name(persons[1]);
 
     let quorum = HoldQuorum::new(1, 1).expect("both committees decide");
-    VerifiedHold::place(order.clone(), ROOT, decisions, &trust, quorum).map(drop)
+    let signed: Vec<_> = decisions.iter().copied().map(Into::into).collect();
+    VerifiedHold::place(order.clone(), ROOT, &signed, &trust, quorum).map(drop)
 }
 
 #[test]

@@ -714,9 +714,7 @@ impl<'a> LabelVerifier<'a> {
             && !request.last_address_lines().any(is_last);
         let is_in_scope = label.jurisdiction == request.jurisdiction
             && !is_second_minute
-            && self
-                .carried
-                .admits_with_doubt(&request.scope, label, is_doubtful);
+            && self.carried.admits(&request.scope, label, is_doubtful);
         if !is_in_scope || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }

@@ -132,36 +132,12 @@ impl QuorumCertificate {
     /// `certificates` must have every certificate under which the selection's records are sealed.
     /// Each is verified again against the member's trust file.
     ///
-    /// # Errors
-    /// Returns [`QuorumRefusal`] for the first requirement that is not met.
-    pub fn verify(
-        checkpoint: &FoldedCheckpoint,
-        follower: &LogFollower,
-        request: &LoggedRequest,
-        selection: SelectionId,
-        certificates: &[VerifiedCertificate],
-        trust: &JurisdictionTrust,
-        now: Timestamp,
-    ) -> Result<Self, QuorumRefusal> {
-        let certificates = (certificates, &BTreeMap::new(), &SeenUpdates::default());
-        Self::verify_among(
-            checkpoint,
-            follower,
-            request,
-            selection,
-            certificates,
-            trust,
-            now,
-        )
-    }
-
-    /// Works like [`QuorumCertificate::verify`], and also takes all key certificates that the
-    /// approver has, and the times at which it first saw them. It then also counts the approvals of
-    /// [`LaterReviewers`].
+    /// `all_certificates` are all that the approver has, and `seen` has the times at which it first
+    /// saw them. With these, the approvals of [`LaterReviewers`] count too.
     ///
     /// # Errors
     /// Returns [`QuorumRefusal`] for the first requirement that is not met.
-    pub fn verify_among(
+    pub fn verify(
         checkpoint: &FoldedCheckpoint,
         follower: &LogFollower,
         request: &LoggedRequest,

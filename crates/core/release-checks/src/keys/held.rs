@@ -153,7 +153,7 @@ impl LoggedHold {
             })
             .cloned()
             .collect();
-        let mut hold = VerifiedHold::place_signed(order.clone(), root, &decisions, roster, quorum)?;
+        let mut hold = VerifiedHold::place(order.clone(), root, &decisions, roster, quorum)?;
 
         let mut followed: Vec<HoldStatement> = Vec::new();
         for decision in &decisions {
@@ -163,10 +163,7 @@ impl LoggedHold {
             }
 
             // If too few reviewers have signed this statement, the hold stays unchanged.
-            if hold
-                .follow_signed(&statement, &decisions, roster, quorum)
-                .is_ok()
-            {
+            if hold.follow(&statement, &decisions, roster, quorum).is_ok() {
                 followed.push(statement);
             }
         }
@@ -225,41 +222,12 @@ impl HeldRecords {
     /// must be exactly the records that the log names. Phone numbers from before a window must all
     /// be from one minute, because only the last of them was still in force.
     ///
+    /// A number is also accepted if only retracted records, or records from one of `thefts`, have
+    /// replaced it.
+    ///
     /// # Errors
     /// [`HeldRefusal`] names the first check that fails.
     pub fn verify(
-        logged: &LoggedHold,
-        trust: &JurisdictionTrust,
-        certificates: &[VerifiedCertificate],
-        held: (KeyId, &HeldInPeriod),
-        pages: &[EvidencePage],
-    ) -> Result<Self, HeldRefusal> {
-        Self::verify_after_thefts(logged, trust, certificates, held, pages, &[])
-    }
-
-    /// Works like [`Self::verify`], and also accepts a number that only records from one of
-    /// `thefts` have replaced.
-    ///
-    /// # Errors
-    /// [`HeldRefusal`] names the first check that fails.
-    pub fn verify_after_thefts(
-        logged: &LoggedHold,
-        trust: &JurisdictionTrust,
-        certificates: &[VerifiedCertificate],
-        held: (KeyId, &HeldInPeriod),
-        pages: &[EvidencePage],
-        thefts: &[DeclaredTheft],
-    ) -> Result<Self, HeldRefusal> {
-        let none = SignedRetractions::default();
-        Self::verify_after_retractions(logged, trust, certificates, held, pages, thefts, &none)
-    }
-
-    /// Works like [`Self::verify_after_thefts`], and treats retracted records like those from a
-    /// theft.
-    ///
-    /// # Errors
-    /// [`HeldRefusal`] names the first check that fails.
-    pub fn verify_after_retractions(
         logged: &LoggedHold,
         trust: &JurisdictionTrust,
         certificates: &[VerifiedCertificate],
@@ -421,10 +389,7 @@ impl HeldRecordsVerifier<'_> {
 
         let is_suspect = self.thefts.iter().any(|theft| theft.may_mark_session(body))
             || self.retractions.cover(label, manifest.edge_time);
-        let is_held = order.may_keep(label)
-            && self
-                .carried
-                .admits_with_doubt(&order.scope, label, is_suspect);
+        let is_held = order.may_keep(label) && self.carried.admits(&order.scope, label, is_suspect);
         if !is_held || label.edge != body.edge {
             return Err(HeldRefusal::OutOfHold(index));
         }

@@ -132,7 +132,15 @@ fn verify_held_records(
         world.certificate.kid(0).unwrap(),
         &held_summary(world, logged.hold().id()),
     );
-    HeldRecords::verify(logged, &world.trust, certificates, closed, &case.pages)
+    HeldRecords::verify(
+        logged,
+        &world.trust,
+        certificates,
+        closed,
+        &case.pages,
+        &[],
+        &SignedRetractions::default(),
+    )
 }
 
 /// Approvers make capsules and state that they have them, after which the period's keys may be
@@ -360,6 +368,8 @@ fn only_the_holds_own_records_get_capsules() {
         certificates,
         (other, &records),
         &case.pages,
+        &[],
+        &SignedRetractions::default(),
     );
     assert!(matches!(elsewhere, Err(HeldRefusal::OtherPeriod(_))));
 
@@ -664,8 +674,15 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
         let closed = (world.certificate.kid(0).unwrap(), &summary);
 
         let certificates = std::slice::from_ref(&world.certificate);
-        let held_records =
-            HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
+        let held_records = HeldRecords::verify(
+            &logged,
+            &world.trust,
+            certificates,
+            closed,
+            &case.pages,
+            &[],
+            &SignedRetractions::default(),
+        );
         assert_eq!(held_records.as_ref().err(), refusal.as_ref());
 
         if let Ok(held_records) = held_records {
@@ -707,8 +724,15 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
 
         let certificates = std::slice::from_ref(&world.certificate);
         let closed = (world.certificate.kid(0).unwrap(), &summary);
-        let held_records =
-            HeldRecords::verify(&logged, &world.trust, certificates, closed, &listed.pages);
+        let held_records = HeldRecords::verify(
+            &logged,
+            &world.trust,
+            certificates,
+            closed,
+            &listed.pages,
+            &[],
+            &SignedRetractions::default(),
+        );
         assert_eq!(held_records.map(drop), expected, "{minutes:?}");
 
         // A retracted number replaces none, and still gets a capsule.
@@ -716,15 +740,7 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
         let trust = &world.trust;
         let pages = &listed.pages;
         let signed = SignedRetractions::verify(vec![later], trust);
-        let both = HeldRecords::verify_after_retractions(
-            &logged,
-            trust,
-            certificates,
-            closed,
-            pages,
-            &[],
-            &signed,
-        );
+        let both = HeldRecords::verify(&logged, trust, certificates, closed, pages, &[], &signed);
         assert_eq!(both.map(drop), Ok(()), "{minutes:?}");
     }
 }

@@ -105,7 +105,7 @@ impl Office {
         let checkpoint = FoldedCheckpoint::from(&world.checkpoint());
         let request = world.logged_request(checkpoint, &case.request).unwrap();
         let involved = std::slice::from_ref(&world.certificate);
-        QuorumCertificate::verify_among(
+        QuorumCertificate::verify(
             &checkpoint,
             &world.follower,
             &request,

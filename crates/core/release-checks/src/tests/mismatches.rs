@@ -103,7 +103,11 @@ fn approvals_are_counted_only_under_the_requests_checkpoint_and_in_its_log() {
             follower,
             &request,
             case.selection.id(),
-            std::slice::from_ref(&world.certificate),
+            (
+                std::slice::from_ref(&world.certificate),
+                &Default::default(),
+                &Default::default(),
+            ),
             trust,
             world.now,
         )

@@ -480,7 +480,11 @@ fn a_quorum_needs_a_certificate_and_no_more_than_a_shard_can_have() {
             &world.follower,
             &request,
             case.selection.id(),
-            &certificates[..count],
+            (
+                &certificates[..count],
+                &Default::default(),
+                &Default::default(),
+            ),
             &world.trust,
             world.now,
         );

@@ -96,22 +96,12 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
 impl MemberKeys {
     /// Signs the list of signers in this member's trust file.
     ///
-    /// # Errors
-    /// Returns [`KeysError`] if the trust file does not list this member.
-    pub fn sign_roster_of_signers(
-        &self,
-        trust: &JurisdictionTrust,
-        now: Timestamp,
-    ) -> Result<SignerRoster, KeysError> {
-        self.sign_roster_with_keys(trust, None, now)
-    }
-
-    /// Works like [`Self::sign_roster_of_signers`], and also lists the member's later
-    /// pseudonym keys. The vaults start one only when a quorum of each committee has listed it.
+    /// The list also names the later keys in `pseudonyms`. The vaults start one only when a quorum
+    /// of each committee has listed it.
     ///
     /// # Errors
     /// Returns [`KeysError`] if the trust file does not list this member.
-    pub fn sign_roster_with_keys(
+    pub fn sign_roster_of_signers(
         &self,
         trust: &JurisdictionTrust,
         pseudonyms: Option<&PseudonymKey>,

@@ -19,8 +19,7 @@ use bailiwick_envelope::ticket::{DRILL, SUBJECT_ACCESS, TicketPriority};
 use bailiwick_envelope::{IdentityKey, Signature};
 use bailiwick_report::tables::{COLUMNS, Rules, hidden};
 use bailiwick_report::{
-    DisclosuresError, DisplayRule, Openings, OpeningsError, Part, Tables, check,
-    check_all_disclosures,
+    DisclosuresError, DisplayRule, Openings, OpeningsError, Part, Tables, check, check_disclosures,
 };
 use bailiwick_tlog::{MerkleTree, leaf_hash};
 use bailiwick_types::{
@@ -572,7 +571,7 @@ fn check_disclosures_counted(
     let is_signed = |intent: &ReleaseIntent| intent.slot.number() != 7;
     let is_reviewers = |look: &SecondLook| look.statement.slot.number() != 7;
     let is_search = |request: &RequestId| *request == SEARCH;
-    check_all_disclosures(&log, &leaves, needed, is_signed, is_reviewers, is_search)
+    check_disclosures(&log, &leaves, needed, is_signed, is_reviewers, is_search)
 }
 
 /// Builds the leaf in which a reviewer of `slot` takes back a decision on request 2.

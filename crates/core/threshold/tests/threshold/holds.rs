@@ -13,7 +13,7 @@ use bailiwick_envelope::erasure::{
 use bailiwick_envelope::header::VerifiedHeader;
 use bailiwick_envelope::hold::{
     Capsule, CapsulePlace, CapsuleStatement, HoldAction, HoldDecision, HoldError, HoldOrder,
-    HoldQuorum, HoldStatement, VerifiedHold,
+    HoldQuorum, HoldStatement, SignedHoldDecision, VerifiedHold,
 };
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::request::ScopeLine;
@@ -160,6 +160,10 @@ fn quorum() -> HoldQuorum {
     HoldQuorum::new(1, 1).unwrap()
 }
 
+fn by_key_files(decisions: &[HoldDecision]) -> Vec<SignedHoldDecision> {
+    decisions.iter().copied().map(Into::into).collect()
+}
+
 /// Returns a verified hold that covers all of `some_records`.
 fn verified_hold(world: &World, salt: u8, records: &[SelectedRecord]) -> VerifiedHold {
     let order = HoldOrder::from_bytes(&order(salt).to_bytes()).unwrap();
@@ -172,7 +176,7 @@ fn verified_hold(world: &World, salt: u8, records: &[SelectedRecord]) -> Verifie
         root,
     };
     let decisions = sign_decisions(statement, &ONE_EACH, &keys);
-    VerifiedHold::place(order, root, &decisions, &trust, quorum()).unwrap()
+    VerifiedHold::place(order, root, &by_key_files(&decisions), &trust, quorum()).unwrap()
 }
 
 struct Scene {
@@ -447,7 +451,14 @@ fn a_hold_needs_both_roles_and_ends() {
     };
 
     let place = |decisions: &[HoldDecision], root| {
-        VerifiedHold::place(order.clone(), root, decisions, &trust, quorum()).map(|_| ())
+        VerifiedHold::place(
+            order.clone(),
+            root,
+            &by_key_files(decisions),
+            &trust,
+            quorum(),
+        )
+        .map(|_| ())
     };
     assert_eq!(HoldQuorum::persons(0), None);
     assert_eq!(HoldQuorum::new(0, 1), None);
@@ -487,15 +498,16 @@ fn a_hold_needs_both_roles_and_ends() {
         ..statement
     };
     let decisions = sign_decisions(own_statement, &ONE_EACH, &keys);
-    let refused = VerifiedHold::place(by_clerk, root, &decisions, &trust, quorum());
+    let refused = VerifiedHold::place(by_clerk, root, &by_key_files(&decisions), &trust, quorum());
     assert_eq!(refused.map(|_| ()), Err(HoldError::SamePerson));
 
     let mut endless = order.clone();
     endless.expires_at = START.plus(DAY * 400);
-    let refused = VerifiedHold::place(endless, root, &good, &trust, quorum());
+    let refused = VerifiedHold::place(endless, root, &by_key_files(&good), &trust, quorum());
     assert_eq!(refused.map(|_| ()), Err(HoldError::Lifetime));
 
-    let mut hold = VerifiedHold::place(order.clone(), root, &good, &trust, quorum()).unwrap();
+    let mut hold =
+        VerifiedHold::place(order.clone(), root, &by_key_files(&good), &trust, quorum()).unwrap();
     let follow = |hold: &mut VerifiedHold, action, until| {
         let statement = HoldStatement {
             hold: hold.id(),
@@ -504,7 +516,7 @@ fn a_hold_needs_both_roles_and_ends() {
             root,
         };
         let decisions = sign_decisions(statement, &ONE_EACH, &keys);
-        hold.follow(&statement, &decisions, &trust, quorum())
+        hold.follow(&statement, &by_key_files(&decisions), &trust, quorum())
     };
 
     let longer = order.expires_at.plus(DAY * 30);

@@ -205,8 +205,9 @@ fn hold_vector(
     }
 
     let quorum = HoldQuorum::new(1, 1).unwrap();
+    let signed: Vec<_> = decisions.iter().copied().map(Into::into).collect();
     let hold =
-        VerifiedHold::place(order.clone(), selection.root, &decisions, &roster, quorum).unwrap();
+        VerifiedHold::place(order.clone(), selection.root, &signed, &roster, quorum).unwrap();
     let decisions = decisions.iter().map(|decision| {
         json!({
             "role": decision.role.code(),

@@ -58,7 +58,7 @@ impl LeaderConnection<'_> {
 
         let keys = member.approver.keys.lock().await;
         let pseudonyms = member.approver.pseudonyms.get(&member.shard.jurisdiction);
-        let signed = keys.sign_roster_with_keys(&member.trust, pseudonyms, clock::now());
+        let signed = keys.sign_roster_of_signers(&member.trust, pseudonyms, clock::now());
 
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };

@@ -300,7 +300,7 @@ impl Erasures {
         let decided = (held.hold, Digest::default());
         let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
         let certificates = std::slice::from_ref(certificate);
-        let records = HeldRecords::verify_after_retractions(
+        let records = HeldRecords::verify(
             &logged,
             trust,
             certificates,

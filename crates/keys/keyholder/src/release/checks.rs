@@ -185,7 +185,7 @@ impl Releases {
             .iter()
             .filter_map(|roster| certificates.verified().get(&roster.certificate).cloned())
             .collect();
-        let quorum = QuorumCertificate::verify_among(
+        let quorum = QuorumCertificate::verify(
             &checkpoint,
             follower,
             &logged,

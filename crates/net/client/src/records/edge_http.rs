@@ -187,44 +187,14 @@ impl EdgeClient {
         })
     }
 
-    /// Superseded by [`Self::check_named_endings`].
-    #[doc(hidden)]
-    pub fn check_endings<'a>(
-        &'a self,
-        endings: &'a bailiwick_api::edge::PutEndings,
-    ) -> BoxFuture<'a, Result<CheckedRecords, EdgeFailure>> {
-        Box::pin(async move {
-            let reply: CheckedRecords = self.post("/v1/endings/check", endings).await?;
-            if reply.results.len() != endings.records.len() {
-                return Err(EdgeFailure::Malformed(200));
-            }
-            Ok(reply)
-        })
-    }
-
-    /// Superseded by [`Self::end_named_numbers`].
-    #[doc(hidden)]
-    pub fn end_numbers<'a>(
-        &'a self,
-        endings: &'a bailiwick_api::edge::PutEndings,
-    ) -> BoxFuture<'a, Result<PutRecordsReply, EdgeFailure>> {
-        Box::pin(async move {
-            let reply: PutRecordsReply = self.post("/v1/endings", endings).await?;
-            if reply.results.len() != endings.records.len() {
-                return Err(EdgeFailure::Malformed(200));
-            }
-            Ok(reply)
-        })
-    }
-
     /// Checks 1 to 1,000 reports that an account no longer has its phone number, without storing
     /// them. Each result has either the jurisdiction or an error, and never a record.
     ///
     /// # Errors
     /// As [`EdgeClient::check`].
-    pub fn check_named_endings<'a>(
+    pub fn check_endings<'a>(
         &'a self,
-        endings: &'a bailiwick_api::edge::PutNamedEndings,
+        endings: &'a bailiwick_api::edge::PutEndings,
     ) -> BoxFuture<'a, Result<CheckedRecords, EdgeFailure>> {
         Box::pin(async move {
             let reply: CheckedRecords = self.post("/v1/endings/check", endings).await?;
@@ -240,9 +210,9 @@ impl EdgeClient {
     ///
     /// # Errors
     /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
-    pub fn end_named_numbers<'a>(
+    pub fn end_numbers<'a>(
         &'a self,
-        endings: &'a bailiwick_api::edge::PutNamedEndings,
+        endings: &'a bailiwick_api::edge::PutEndings,
     ) -> BoxFuture<'a, Result<PutRecordsReply, EdgeFailure>> {
         Box::pin(async move {
             let reply: PutRecordsReply = self.post("/v1/endings", endings).await?;

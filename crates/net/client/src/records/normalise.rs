@@ -40,14 +40,10 @@ pub use bailiwick_api::edge::CustodyBasis;
 pub use content::{ContentTag, RecordKey};
 pub use custody::{Rules, Unplanned, Unserved};
 pub use deletion::{NormalisedDeletion, parse_deletion};
-pub use ending::{
-    NormalisedEnding, former_ending, former_ending_anywhere, normalise_ending,
-    normalise_named_ending,
-};
+pub use ending::{NormalisedEnding, former_ending, former_ending_anywhere, normalise_ending};
 pub use instant::{check_not_future, parse_instant};
 pub use json::{
-    RECORD_BYTES, parse_backend_batch, parse_backend_record, parse_batch, parse_ending,
-    parse_endings, parse_named_endings, parse_numbers, parse_record,
+    RECORD_BYTES, parse_batch, parse_ending, parse_endings, parse_numbers, parse_record,
 };
 pub use numbering::numbering_plans;
 pub use phone::{E164, may_be_phone, parse_phone};

@@ -104,17 +104,10 @@ pub fn check_retention(
 
 /// Finds the phone numbers that a later one of `records` replaced so long ago that the vaults would
 /// delete them immediately. Returns each one's index with the reason for refusing it.
+///
+/// If the numbers `are_concealed`, their digits must not decide what is stored, so a repetition
+/// replaces a confirmation too.
 pub fn replaced_numbers<'a>(
-    records: impl IntoIterator<Item = (usize, &'a NormalisedRecord)>,
-    terms: &BTreeMap<Jurisdiction, RetentionTerms>,
-    now: Timestamp,
-) -> Vec<(usize, FieldError)> {
-    replaced_numbers_if(records, terms, now, false)
-}
-
-/// Works like [`replaced_numbers`]. If the numbers `are_concealed`, their digits must not decide
-/// what is stored, so a repetition replaces a confirmation too.
-pub fn replaced_numbers_if<'a>(
     records: impl IntoIterator<Item = (usize, &'a NormalisedRecord)>,
     terms: &BTreeMap<Jurisdiction, RetentionTerms>,
     now: Timestamp,
@@ -272,17 +265,21 @@ mod tests {
             Ok(())
         );
 
-        let refused: Vec<_> =
-            replaced_numbers(records.iter().enumerate(), &[(germany, terms)].into(), now)
-                .into_iter()
-                .map(|(index, error)| (index, error.to_string()))
-                .collect();
+        let refused: Vec<_> = replaced_numbers(
+            records.iter().enumerate(),
+            &[(germany, terms)].into(),
+            now,
+            false,
+        )
+        .into_iter()
+        .map(|(index, error)| (index, error.to_string()))
+        .collect();
 
         let reason = "phone.confirmed_at: past its retention: DE keeps a phone number for 180 days after it was replaced";
         assert_eq!(refused, [(2, reason.to_owned())]);
 
         let terms = [(germany, terms)].into();
-        let concealed = replaced_numbers_if(records.iter().enumerate(), &terms, now, true);
+        let concealed = replaced_numbers(records.iter().enumerate(), &terms, now, true);
         let refused: Vec<usize> = concealed.iter().map(|(index, _)| *index).collect();
         assert_eq!(refused, [1, 2]);
     }

@@ -12,22 +12,6 @@ use crate::cluster::CallFailure;
 use crate::intake::Intake;
 
 impl Intake {
-    /// Superseded by [`Self::accounts_with_records_under`].
-    #[doc(hidden)]
-    pub fn accounts_with_records<'a>(
-        &'a self,
-        jurisdiction: Jurisdiction,
-        lines: &'a [ScopeLine],
-        case: &'a str,
-    ) -> BoxFuture<'a, Result<BTreeSet<usize>, CallFailure>> {
-        Box::pin(lookups::accounts_with_records(
-            &self.cluster,
-            jurisdiction,
-            lines,
-            case,
-        ))
-    }
-
     /// Returns the indices of those accounts in `lines` that have records of the requested kinds on
     /// the requested days. The lookup is logged once, but each account counts towards the daily
     /// limit on lookups.
@@ -37,7 +21,7 @@ impl Intake {
     ///
     /// # Errors
     /// [`CallFailure`], also if `key` lacks a later key.
-    pub fn accounts_with_records_under<'a>(
+    pub fn accounts_with_records<'a>(
         &'a self,
         (jurisdiction, key): (Jurisdiction, &'a PseudonymKey),
         lines: &'a [ScopeLine],

@@ -45,17 +45,9 @@ impl StorageTimes {
     }
 
     /// Adds the session of `header`, for records that had been stored by `now`.
-    pub fn insert(&mut self, header: &SessionHeader, now: Timestamp) {
-        self.insert_with_thefts(header, now, &[]);
-    }
-
-    /// Works like [`Self::insert`], and marks the session if one of these thieves may have used it.
-    pub fn insert_with_thefts(
-        &mut self,
-        header: &SessionHeader,
-        now: Timestamp,
-        thefts: &[DeclaredTheft],
-    ) {
+    ///
+    /// The session is marked if the thief in one of `thefts` may have used it.
+    pub fn insert(&mut self, header: &SessionHeader, now: Timestamp, thefts: &[DeclaredTheft]) {
         let session = &header.body;
         let earliest = session.opened_at.minus(HEADER_CLOCK_SKEW);
         let latest = session
@@ -128,7 +120,7 @@ impl Recipient {
                         limit: PAGE_RECORDS,
                     };
                     for header in read_session_headers(&self.cluster, &message).await? {
-                        times.insert_with_thefts(&header, crate::now(), &thefts);
+                        times.insert(&header, crate::now(), &thefts);
                     }
 
                     // The partition's records end here, or its vault gives no headers.

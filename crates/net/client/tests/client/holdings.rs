@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::request::{FoundAccounts, LookUp};
+use bailiwick_calls::lookups::accounts_with_records;
 use bailiwick_client::calls::unknown_operation;
-use bailiwick_client::intake::Intake;
 use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_transport::Procedure;
@@ -43,9 +43,7 @@ async fn an_orders_accounts_are_looked_up_at_once() {
         });
 
         let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
-        let intake = Intake::new(cluster);
-        let found = intake
-            .accounts_with_records(france(), &lines, "2026-0471")
+        let found = accounts_with_records(&cluster, france(), &lines, "2026-0471")
             .await
             .expect("an answer");
         assert_eq!(found, BTreeSet::from([1]));

@@ -392,7 +392,7 @@ impl<'a> ConfirmationLookup<'a> {
 
         let intake = Intake::new(self.cluster.clone());
         let found = intake
-            .accounts_with_records_under((here, key), &lines, self.case)
+            .accounts_with_records((here, key), &lines, self.case)
             .await
             .ok()?;
 

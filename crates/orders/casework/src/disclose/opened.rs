@@ -319,7 +319,7 @@ mod tests {
             let theft = Theft::new(sender, id.parse().expect("a name"), at(since));
             let thefts = [DeclaredTheft::new(theft, at(declared_at))];
             let mut times = StorageTimes::default();
-            times.insert_with_thefts(&own, at("12:00:00"), &thefts);
+            times.insert(&own, at("12:00:00"), &thefts);
             let line = lines(&disclosed_with_storage(&opening, &times)).expect("JSON");
             let saved: AnswerRecord = serde_json::from_str(&line).expect("a record");
             assert_eq!(saved.suspect, is_suspect, "{thefts:?}");

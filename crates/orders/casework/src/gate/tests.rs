@@ -140,7 +140,7 @@ fn outline_of(facts: &Facts, language: Language) -> Outline {
         searches: &[],
         policies: &[],
     };
-    whole.outline_for(facts)
+    whole.outline(facts)
 }
 
 fn said(facts: &Facts) -> Vec<Outcome> {

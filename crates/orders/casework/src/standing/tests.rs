@@ -163,7 +163,7 @@ fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Sta
 
     let parts = PartStanding::of_others(views, &order.targets, NOW);
     let standing = standing(known, &parts, false);
-    let mut outline = whole.outline();
+    let mut outline = whole.unchecked_outline();
     standing.complete(&mut outline);
     (standing, outline)
 }

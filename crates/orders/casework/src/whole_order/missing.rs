@@ -19,7 +19,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym, Timestam
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
-use crate::custody::{add_last_addresses_for, own_keys, remove_replaced};
+use crate::custody::{add_last_addresses, own_keys, remove_replaced};
 use crate::entry::whole_window;
 use crate::last_address::Origin;
 use crate::profile::{Profile, policies, pseudonym_key};
@@ -140,8 +140,7 @@ pub async fn find_whereabouts(
             holdings
                 .looked
                 .retain(|jurisdiction, _| jurisdictions.contains(jurisdiction));
-            add_last_addresses_for(profile, cluster, Some(origin), (asked, end), &mut holdings)
-                .await?;
+            add_last_addresses(profile, cluster, Some(origin), (asked, end), &mut holdings).await?;
         }
 
         whereabouts.note_holdings(&holdings, &part.accounts);

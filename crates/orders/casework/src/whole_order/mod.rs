@@ -205,10 +205,16 @@ pub struct WholeOrder<'a> {
 impl WholeOrder<'_> {
     /// Describes the order and the state of its requests, as far as the gate lets the authority
     /// hear them.
-    pub fn outline_for(&self, facts: &Facts) -> Outline {
+    pub fn outline(&self, facts: &Facts) -> Outline {
         let mut outline = self.describe(|view| facts.check_heard(view).is_ok(), &facts.outdated);
         facts.complete(&mut outline);
         outline
+    }
+
+    /// Describes the order and the state of its requests, without the gate's checks.
+    #[cfg(test)]
+    pub(crate) fn unchecked_outline(&self) -> Outline {
+        self.describe(|_| true, &[])
     }
 
     fn describe(&self, is_heard: impl Fn(&RequestView) -> bool, outdated: &[RequestId]) -> Outline {

@@ -35,7 +35,7 @@ pub(super) fn outline(
     requests: &[OrderRequest<'_>],
     searches: &[SearchSummary],
 ) -> Outline {
-    whole_order(order, requests, searches).outline()
+    whole_order(order, requests, searches).unchecked_outline()
 }
 
 fn whole_order<'a>(

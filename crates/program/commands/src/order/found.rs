@@ -328,7 +328,7 @@ async fn look_up(
     if let Some(end) = entered.last_address_end() {
         let profile = &caller.profile;
         let cluster = &caller.cluster;
-        custody::add_last_addresses_for(
+        custody::add_last_addresses(
             profile,
             cluster,
             Some(entered.origin()),

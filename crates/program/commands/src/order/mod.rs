@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use bailiwick_api::desk::{EnterRequest, OrderPackage, OrderSummary};
 use bailiwick_api::moment::Moment;
 use bailiwick_casework::correspondence::found::not_entered;
-use bailiwick_casework::custody::{add_last_addresses_for, custodies_of_request, own_keys};
+use bailiwick_casework::custody::{add_last_addresses, custodies_of_request, own_keys};
 use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
@@ -333,7 +333,7 @@ pub fn enter<'a>(
         let mut custodies =
             custodies_of_request(profile, cluster, named, asked, as_written).await?;
         if let Some((end, holdings)) = first.last_address_end().zip(custodies.holdings.as_mut()) {
-            add_last_addresses_for(
+            add_last_addresses(
                 profile,
                 cluster,
                 Some(first.origin()),

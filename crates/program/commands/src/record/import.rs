@@ -276,7 +276,7 @@ pub(super) async fn run(
         let salt =
             salt::load_or_save(file, survey.digest, options.reading(), fresh).map_err(disk)?;
         has_new_salt = salt == fresh;
-        source = source.with_salt_for(salt, concealed);
+        source = source.with_salt(salt, concealed);
     }
 
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;

@@ -135,7 +135,7 @@ pub(super) async fn run(
         searches: &searches,
         policies: &policies,
     };
-    let mut outline = whole.outline_for(&facts);
+    let mut outline = whole.outline(&facts);
     outline.add_unasked(|_| options.unasked());
 
     let is_pdf = out

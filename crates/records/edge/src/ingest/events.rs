@@ -7,12 +7,10 @@
 
 use std::cell::LazyCell;
 
-use bailiwick_api::edge::{BackendRecord, FieldError, FieldErrorCode, NamedEndingInput};
+use bailiwick_api::edge::{BackendRecord, EndingInput, FieldError, FieldErrorCode};
 use bailiwick_api::ingest::INGEST_RECORDS;
 use bailiwick_client::normalise::record_text::RecordText;
-use bailiwick_client::normalise::{
-    NormalisedDeletion, parse_backend_record, parse_deletion, parse_ending,
-};
+use bailiwick_client::normalise::{NormalisedDeletion, parse_deletion, parse_ending, parse_record};
 use bailiwick_types::Timestamp;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -29,7 +27,7 @@ type Placed<T> = Vec<(usize, T)>;
 /// The events of a call.
 pub(crate) struct Events<Record> {
     pub(crate) records: Placed<Record>,
-    pub(super) endings: Placed<NamedEndingInput>,
+    pub(super) endings: Placed<EndingInput>,
     pub(super) deletions: Placed<NormalisedDeletion>,
     /// The texts that are already refused. Such a text can have one byte, so it must take no memory
     /// of its own.
@@ -140,7 +138,7 @@ fn is_whole_line(body: &[u8], text: &[u8]) -> bool {
 }
 
 pub(super) fn parse_record_text(text: &[u8]) -> Result<BackendRecord, FieldError> {
-    parse_backend_record(text).map_err(|error| match error.code {
+    parse_record(text).map_err(|error| match error.code {
         FieldErrorCode::Syntax => FieldError::new("record", error.code, "not valid JSON"),
         _ => error,
     })

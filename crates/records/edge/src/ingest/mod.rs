@@ -23,7 +23,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use bailiwick_api::account::{DeletionInput, DeletionResult};
 use bailiwick_api::edge::{
-    BATCH_RECORDS, Batch, FieldError, FieldErrorCode, NamedEndingInput, RecordResult, RecordStatus,
+    BATCH_RECORDS, Batch, EndingInput, FieldError, FieldErrorCode, RecordResult, RecordStatus,
 };
 use bailiwick_api::ingest::{INGEST_BODY_BYTES, INGEST_RECORDS, Ingested};
 use bailiwick_api::schema::{Described, Schemas};
@@ -52,7 +52,7 @@ impl Described for RecordList {
         let mut list = Batch::schema(schemas);
         let kinds = [
             list["items"].take(),
-            schemas.of::<NamedEndingInput>(),
+            schemas.of::<EndingInput>(),
             schemas.of::<DeletionInput>(),
         ];
         list["items"] = serde_json::json!({ "anyOf": kinds });

@@ -23,7 +23,7 @@ pub use command::{
     DirectoryRejection,
 };
 pub use jurisdictions::ChangeJurisdiction;
-pub use restore::{RelocateError, relocate, relocate_within};
+pub use restore::{RelocateError, relocate};
 pub use state::{NODE_LIMIT, apply, description};
 pub use versions::{CommandVersions, command_versions};
 

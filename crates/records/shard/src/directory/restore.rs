@@ -43,21 +43,11 @@ pub enum RelocateError {
 /// Replaces all nodes with `nodes`, places every group again, and returns the new view of the
 /// cluster.
 ///
-/// # Errors
-/// Returns [`RelocateError`] and leaves the rows unchanged.
-pub fn relocate(
-    store: &mut dyn WriteStore,
-    nodes: Vec<VaultNode>,
-) -> Result<ClusterView, RelocateError> {
-    relocate_within(store, nodes, &[])
-}
-
-/// Works like [`relocate`], but first replaces the regions of the jurisdictions that `regions`
-/// names.
+/// The jurisdictions that `regions` names first get those regions instead of their own.
 ///
 /// # Errors
 /// Returns [`RelocateError`] and leaves the rows unchanged.
-pub fn relocate_within(
+pub fn relocate(
     store: &mut dyn WriteStore,
     mut nodes: Vec<VaultNode>,
     regions: &[(Jurisdiction, Region)],

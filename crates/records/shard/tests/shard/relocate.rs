@@ -3,7 +3,7 @@
 
 use bailiwick_shard::directory::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body, DirectoryRejection,
-    RelocateError, apply, description, relocate, relocate_within,
+    RelocateError, apply, description, relocate,
 };
 use bailiwick_topology::ClusterView;
 use bailiwick_types::store::MemoryStore;
@@ -63,7 +63,7 @@ fn groups_keep_their_numbers_and_move_to_the_new_nodes() {
     let mut store = started();
     let before = view(&store);
     let nodes = vec![node(8, "us"), node(5, "eu"), node(6, "eu"), node(7, "eu")];
-    let after = relocate(&mut store, nodes).unwrap();
+    let after = relocate(&mut store, nodes, &[]).unwrap();
     assert_eq!(after, view(&store));
     assert_eq!(after.cluster, before.cluster);
     assert_eq!(after.jurisdictions, before.jurisdictions);
@@ -85,21 +85,21 @@ fn groups_keep_their_numbers_and_move_to_the_new_nodes() {
 fn a_used_number_and_a_missing_region_are_refused_and_change_nothing() {
     let mut store = started();
     let before = store.clone();
-    let used = relocate(&mut store, vec![node(4, "us"), node(5, "eu")]);
+    let used = relocate(&mut store, vec![node(4, "us"), node(5, "eu")], &[]);
     assert!(matches!(
         used,
         Err(RelocateError::Nodes(DirectoryRejection::NodeId(NodeId(4))))
     ));
 
     let nodes = vec![node(5, "eu"), node(6, "eu"), node(7, "eu")];
-    let missing = relocate(&mut store, nodes);
+    let missing = relocate(&mut store, nodes, &[]);
     assert!(matches!(
         missing,
         Err(RelocateError::Placement { jurisdiction, .. }) if jurisdiction.as_str() == "US"
     ));
     assert_eq!(store, before);
 
-    let blank = relocate(&mut MemoryStore::default(), vec![node(1, "eu")]);
+    let blank = relocate(&mut MemoryStore::default(), vec![node(1, "eu")], &[]);
     assert!(matches!(blank, Err(RelocateError::Blank)));
 }
 
@@ -114,8 +114,8 @@ fn given_regions_replace_those_of_the_directory() {
         node(9, "ca"),
     ];
     let in_canada = |code: &str| [(code.parse().unwrap(), name("ca"))];
-    assert!(relocate_within(&mut store, nodes.clone(), &in_canada("DE")).is_err());
-    let after = relocate_within(&mut store, nodes, &in_canada("US")).unwrap();
+    assert!(relocate(&mut store, nodes.clone(), &in_canada("DE")).is_err());
+    let after = relocate(&mut store, nodes, &in_canada("US")).unwrap();
     for group in &after.groups {
         let is_named = group.shard.jurisdiction.as_str() == "US";
         assert_eq!(group.voters == [NodeId(9)], is_named, "{}", group.shard);

@@ -222,7 +222,7 @@ impl<'a> Reader<'a> {
             }
             Scope::NewVault(_, nodes) => {
                 let mut rows = verify(&self.directory(cluster).await?)?.directory_rows()?;
-                relocate(&mut rows, nodes.to_vec())?
+                relocate(&mut rows, nodes.to_vec(), &[])?
             }
             Scope::Region(_) => {
                 let snapshot = verify(&self.directory(cluster).await?)?;

@@ -19,7 +19,7 @@ use bailiwick_daemon::files;
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_shard::audit::ShardAudit;
-use bailiwick_shard::directory::{self, RelocateError, relocate_within};
+use bailiwick_shard::directory::{self, RelocateError, relocate};
 use bailiwick_shard::{query, record_loss};
 use bailiwick_topology::ClusterView;
 use bailiwick_types::store::StoreError;
@@ -223,22 +223,12 @@ pub fn is_unfinished(data: &Path) -> bool {
 
 /// Verifies all files, and plans a restore into this vault's data folder without changing it.
 ///
-/// # Errors
-/// [`RestoreError`], which says why the restore is refused.
-pub fn plan_restore(
-    config: &VaultConfig,
-    options: RestoreOptions,
-) -> Result<RestorePlan, RestoreError> {
-    plan_restore_within(config, options, &[])
-}
-
-/// Works like [`plan_restore`]. After the loss of all vaults, `regions` replace those that the
-/// directory's snapshot has for their jurisdictions. Each group's own snapshot must still allow
-/// them.
+/// After the loss of all vaults, `regions` replace those that the directory's snapshot has for
+/// their jurisdictions. Each group's own snapshot must still allow them.
 ///
 /// # Errors
 /// [`RestoreError`], which says why the restore is refused.
-pub fn plan_restore_within(
+pub fn plan_restore(
     config: &VaultConfig,
     options: RestoreOptions,
     regions: &[(Jurisdiction, Region)],
@@ -380,7 +370,7 @@ fn relocate_directory(
         .find(|snapshot| snapshot.directory.is_some())
         .ok_or(RestoreError::Incomplete("the directory's snapshot"))?;
     let mut rows = directory.directory_rows()?;
-    let view = relocate_within(&mut rows, nodes.clone(), regions)?;
+    let view = relocate(&mut rows, nodes.clone(), regions)?;
     view.node(config.node)
         .filter(|node| {
             let seed = config.seeds.iter().find(|seed| seed.id == config.node);
@@ -569,7 +559,7 @@ fn restore_one(
         let (None, Some(nodes)) = (header.shard(), nodes) else {
             return Ok(());
         };
-        relocate_within(rows, nodes.clone(), regions)
+        relocate(rows, nodes.clone(), regions)
             .map(drop)
             .map_err(|error| StoreError(error.to_string()))
     })?;

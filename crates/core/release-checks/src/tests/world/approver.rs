@@ -48,7 +48,7 @@ impl World {
             &self.follower,
             &request,
             case.selection.id(),
-            certificates,
+            (certificates, &Default::default(), &Default::default()),
             &self.trust,
             self.now,
         )?;

@@ -1,7 +1,7 @@
 //! Validates an ending, which is a backend's statement that an account no longer has its phone
 //! number.
 
-use bailiwick_api::edge::{CustodyBasis, EndingInput, FieldError, NamedEndingInput};
+use bailiwick_api::edge::{CustodyBasis, EndingInput, FieldError};
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::account::plain;
 use bailiwick_types::{Jurisdiction, Minute, RecordId, Timestamp};
@@ -41,19 +41,6 @@ pub struct NormalisedEnding {
 
 bailiwick_types::debug_as!(NormalisedEnding as ending: "NormalisedEnding({}, redacted)", ending.custody);
 
-/// Superseded by [`normalise_named_ending`].
-#[doc(hidden)]
-pub fn normalise_ending(
-    input: EndingInput,
-    rules: &Rules,
-    now: Timestamp,
-) -> Result<NormalisedEnding, FieldError> {
-    let mut named = NamedEndingInput::default();
-    (named.account, named.ended_at) = (input.account, input.ended_at);
-    named.residence = Some(input.residence);
-    normalise_named_ending(named, rules, now)
-}
-
 /// Validates a backend's report that an account no longer has its phone number, and chooses the
 /// jurisdiction that the report belongs to.
 ///
@@ -61,8 +48,8 @@ pub fn normalise_ending(
 /// Returns a [`FieldError`] that names the first invalid field. Its message lists the others.
 /// An empty `number` or `id` is an error, because the ending would otherwise end whichever number
 /// the account has.
-pub fn normalise_named_ending(
-    input: NamedEndingInput,
+pub fn normalise_ending(
+    input: EndingInput,
     rules: &Rules,
     now: Timestamp,
 ) -> Result<NormalisedEnding, FieldError> {

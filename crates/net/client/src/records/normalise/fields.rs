@@ -6,9 +6,7 @@
 
 use std::fmt;
 
-use bailiwick_api::edge::{
-    BackendRecord, EndingInput, FieldError, IpInput, NamedEndingInput, PhoneInput, Whole,
-};
+use bailiwick_api::edge::{BackendRecord, EndingInput, FieldError, IpInput, PhoneInput, Whole};
 use bailiwick_api::number_rows::NumberInput;
 use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_types::Timestamp;
@@ -73,26 +71,12 @@ pub(super) fn record(raw: &RawValue) -> Result<BackendRecord, FieldError> {
 /// Reads a backend's JSON report that an account no longer has its phone number.
 pub(super) fn ending(raw: &RawValue) -> Result<EndingInput, FieldError> {
     let mut faults = Faults::default();
-    let Some(object) = faults.object("", raw, &["account", "residence", "ended_at"]) else {
-        return Err(faults.into_error());
-    };
-    let ending = EndingInput {
-        account: faults.account(&object),
-        residence: faults.required(&object, "residence").unwrap_or_default(),
-        ended_at: faults.time(&object, "ended_at"),
-    };
-    faults.finish(ending)
-}
-
-/// Reads an ending that may name its number or a record.
-pub(super) fn named_ending(raw: &RawValue) -> Result<NamedEndingInput, FieldError> {
-    let mut faults = Faults::default();
     let known = ["account", "residence", "ended_at", "number", "id"];
     let Some(object) = faults.object("", raw, &known) else {
         return Err(faults.into_error());
     };
 
-    let mut ending = NamedEndingInput::default();
+    let mut ending = EndingInput::default();
     ending.account = faults.account(&object);
     ending.number = faults.text(&object, "number");
     ending.residence = match ending.number {

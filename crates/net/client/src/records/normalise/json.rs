@@ -7,10 +7,7 @@
 
 use std::fmt;
 
-use bailiwick_api::edge::{
-    BATCH_RECORDS, BODY_BYTES, BackendRecord, EndingInput, FieldError, NamedEndingInput,
-    RecordInput,
-};
+use bailiwick_api::edge::{BATCH_RECORDS, BODY_BYTES, BackendRecord, EndingInput, FieldError};
 use bailiwick_api::number_rows::NumberInput;
 use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
@@ -25,36 +22,16 @@ pub const RECORD_BYTES: usize = 1024;
 
 type ParsedRecord = Result<BackendRecord, FieldError>;
 
-/// Parses a body of `POST /v1/records` whose records name no former custody.
+/// Parses the body of `POST /v1/records`.
 ///
 /// # Errors
 /// [`FieldError`] of field `body` or `records` when it is not JSON of the call's form, or has no or
 /// too many records.
-pub fn parse_batch(body: &[u8]) -> Result<Vec<Result<RecordInput, FieldError>>, FieldError> {
-    let records = parse_backend_batch(body)?;
-    Ok(records.into_iter().map(refuse_former_custody).collect())
-}
-
-fn refuse_former_custody(parsed: ParsedRecord) -> Result<RecordInput, FieldError> {
-    match parsed?.split() {
-        (record, None) => Ok(record),
-        (_, Some(_)) => Err(fault(
-            "record",
-            Code::UnknownField,
-            "unknown field former_custody",
-        )),
-    }
-}
-
-/// Parses the body of `POST /v1/records`.
-///
-/// # Errors
-/// As [`parse_batch`].
-pub fn parse_backend_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
+pub fn parse_batch(body: &[u8]) -> Result<Vec<ParsedRecord>, FieldError> {
     Ok(batch(body)?.into_iter().map(record).collect())
 }
 
-/// Parses a body of `POST /v1/endings` whose endings name no number and no record.
+/// Parses the body of `POST /v1/endings`.
 ///
 /// # Errors
 /// As [`parse_batch`].
@@ -62,22 +39,12 @@ pub fn parse_endings(body: &[u8]) -> Result<Vec<Result<EndingInput, FieldError>>
     Ok(batch(body)?.into_iter().map(fields::ending).collect())
 }
 
-/// Parses the body of `POST /v1/endings`.
-///
-/// # Errors
-/// As [`parse_batch`].
-pub fn parse_named_endings(
-    body: &[u8],
-) -> Result<Vec<Result<NamedEndingInput, FieldError>>, FieldError> {
-    Ok(batch(body)?.into_iter().map(fields::named_ending).collect())
-}
-
 /// Parses a single ending, as it stands in the body of `POST /v1/endings` or `POST /v1/ingest`.
 ///
 /// # Errors
 /// [`FieldError`] names the field at fault.
-pub fn parse_ending(text: &[u8]) -> Result<NamedEndingInput, FieldError> {
-    fields::named_ending(envelope(text)?)
+pub fn parse_ending(text: &[u8]) -> Result<EndingInput, FieldError> {
+    fields::ending(envelope(text)?)
 }
 
 /// Parses the body of `POST /v1/numbers`.
@@ -122,19 +89,11 @@ fn list<'a>(body: &'a [u8], key: &str, form: &str) -> Result<Vec<&'a RawValue>, 
     Ok(records.texts)
 }
 
-/// Parses a body of `POST /v1/record` that names no former custody.
-///
-/// # Errors
-/// [`FieldError`] names the field at fault.
-pub fn parse_record(body: &[u8]) -> Result<RecordInput, FieldError> {
-    refuse_former_custody(parse_backend_record(body))
-}
-
 /// Parses the body of `POST /v1/record`.
 ///
 /// # Errors
 /// [`FieldError`] names the field at fault.
-pub fn parse_backend_record(body: &[u8]) -> ParsedRecord {
+pub fn parse_record(body: &[u8]) -> ParsedRecord {
     record(envelope(body)?)
 }
 

@@ -1,7 +1,7 @@
 //! Reads the usual record in one pass, as texts that point into the call's body.
 //!
 //! The usual record has exactly the API's types. Any other is read by
-//! [`super::parse_backend_record`], which accepts more forms and explains each fault, and is then
+//! [`super::parse_record`], which accepts more forms and explains each fault, and is then
 //! converted.
 
 use std::borrow::Cow;
@@ -15,7 +15,7 @@ use bailiwick_types::{RecordId, Timestamp};
 use serde::Deserialize;
 use zeroize::Zeroize;
 
-use super::{NormalisedRecord, RECORD_BYTES, Rules, parse_backend_batch, parse_backend_record};
+use super::{NormalisedRecord, RECORD_BYTES, Rules, parse_batch, parse_record};
 
 /// The size of a short record's JSON, for estimating the number of records in a body.
 const SHORT_RECORD_BYTES: usize = 128;
@@ -69,7 +69,7 @@ impl<'a> RecordText<'a> {
     /// Parses the body of `POST /v1/record`.
     ///
     /// # Errors
-    /// As [`parse_backend_record`].
+    /// As [`parse_record`].
     pub fn parse(body: &'a [u8]) -> Result<Self, FieldError> {
         match Self::read_usual(body) {
             Some((record, length))
@@ -77,19 +77,19 @@ impl<'a> RecordText<'a> {
             {
                 Ok(record)
             }
-            _ => parse_backend_record(body).map(Self::from),
+            _ => parse_record(body).map(Self::from),
         }
     }
 
     /// Parses the body of `POST /v1/records`.
     ///
     /// # Errors
-    /// As [`parse_backend_batch`].
+    /// As [`parse_batch`].
     pub fn parse_batch(body: &'a [u8]) -> Result<Vec<Result<Self, FieldError>>, FieldError> {
         if let Some(records) = Self::read_usual_batch(body) {
             return Ok(records);
         }
-        Ok(parse_backend_batch(body)?
+        Ok(parse_batch(body)?
             .into_iter()
             .map(|record| record.map(Self::from))
             .collect())
@@ -244,7 +244,7 @@ mod tests {
             (single.replace("]}", "],\"more\":1}"), false),
             (single.replace("]}", "]"), false),
         ] {
-            let general = parse_backend_batch(body.as_bytes()).map(|records| {
+            let general = parse_batch(body.as_bytes()).map(|records| {
                 let converted = records
                     .into_iter()
                     .map(|record| record.map(RecordText::from));

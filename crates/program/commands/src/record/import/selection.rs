@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use bailiwick_api::edge::{CheckReply, NamedEndingInput, PutNamedEndings};
+use bailiwick_api::edge::{CheckReply, EndingInput, PutEndings};
 use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_import::journal::{Journal, Trace};
 use bailiwick_import::survey::Survey;
@@ -168,16 +168,16 @@ async fn custodies(
         return BTreeSet::new();
     }
 
-    let mut trial = PutNamedEndings::default();
+    let mut trial = PutEndings::default();
     for country in countries {
-        let mut ending = NamedEndingInput::default();
+        let mut ending = EndingInput::default();
         ending.account = "trial".to_owned();
         ending.residence = Some(country.clone());
         ending.ended_at = now.to_string();
         trial.records.push(ending);
     }
 
-    match timeout(PATIENCE, edge.check_named_endings(&trial)).await {
+    match timeout(PATIENCE, edge.check_endings(&trial)).await {
         Ok(Ok(reply)) => reply
             .results
             .iter()

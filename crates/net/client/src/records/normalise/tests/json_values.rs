@@ -9,7 +9,7 @@ const RECORD: &str = r#"{"account":"4711","residence":"DE","ip":{"address":"2600
 
 /// Returns the record in canonical form, with its id.
 fn read(json: &str) -> Result<String, FieldError> {
-    let input = parse_record(json.as_bytes())?;
+    let (input, _) = parse_record(json.as_bytes())?.split();
     let (record, _) = identify(input, &rules(), now(), &RecordKey::new([1; 32]))?;
     Ok(serde_json::to_string(&record.to_input()).expect("texts are JSON"))
 }

@@ -179,7 +179,7 @@ fn restore(
     let mut options = restore_options(arguments, what)?;
     let backup = &arguments.backup;
     let _work = backup.add_files(&arguments.config, config, &mut options)?;
-    let plan = backup::restore::plan_restore_within(config, options, &arguments.regions)
+    let plan = backup::restore::plan_restore(config, options, &arguments.regions)
         .map_err(|error| restore_failure(what, &error))?;
     let mut report = report_of(config, &plan);
     if arguments.dry_run {
