@@ -74,6 +74,7 @@ def check_preparation(office: Office) -> tuple[str, str]:
     path = f"/v1/preparations/DE?arrival={case}"
     assert "overbroad" in refusal(services, path, body | {"subjects": ["somebody-else"]})
     services.ask(path, body)
+    assert "unknown parameter" in refusal(services, f"/v1/requests/DE?arrival={case}&only=check", body)
     assert office.read_request(earlier)["state"] == "in-review"
 
     services.ask(f"{path}&only=announce", body)

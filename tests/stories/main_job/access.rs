@@ -203,7 +203,7 @@ async fn a_foreign_clerk_states_nothing(
     std::fs::write(trust, sections.map(abroad).collect::<String>())?;
     let line = format!("POST /v1/arrivals/{arrival}/changes");
     for statement in [
-        json!({"changes": "no"}),
+        json!({"changes": "read", "content": "neither"}),
         json!({"changes": "mark", "changed": [arrival], "cleared": []}),
     ] {
         let said = desk.expect(403, "noah", &line, statement).await?;

@@ -68,11 +68,16 @@ impl<'a> DeskCase<'a> {
         })
     }
 
-    async fn enter(&mut self, place: &str, query: &str) -> anyhow::Result<Value> {
+    async fn enter(&mut self, place: &str) -> anyhow::Result<Value> {
+        self.post(&format!("/v1/requests/{place}?")).await
+    }
+
+    /// Sends the order to a path whose query lacks only the arrival.
+    async fn post(&mut self, path: &str) -> anyhow::Result<Value> {
         let package: Value = serde_json::from_str(&self.case.text("order-signed.json")?)?;
         let findings = self.case.text("findings.json")?;
         let body = json!({"package": package, "recipient": "desk-1", "findings": findings});
-        let path = format!("/v1/requests/{place}?arrival={}{query}", self.arrival);
+        let path = format!("{path}arrival={}", self.arrival);
         Ok(self.desk.json("POST", &path, &body).await?.1)
     }
 
@@ -168,10 +173,10 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     ];
 
     let (emergency, first, second, third) = tokio::try_join!(
-        urgent.enter("DE", ""),
-        found.enter("DE", ""),
-        empty.enter("DE", ""),
-        unknown.enter("DE", "")
+        urgent.enter("DE"),
+        found.enter("DE"),
+        empty.enter("DE"),
+        unknown.enter("DE")
     )?;
 
     // The emergency's reply does not wait for the look-ups, and its answer is partial.
@@ -215,10 +220,10 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
 
     // France turns out to have a newer address. The order may open one minute there too.
     cluster.put(vec![login("sven", "FR", 3)]).await?;
-    found.enter("FR", "&only=announce").await?;
+    found.post("/v1/preparations/FR?only=announce&").await?;
     ensure!(found.outline().await?.missing().count() == 1);
 
-    let entered = found.enter("FR", "").await?;
+    let entered = found.enter("FR").await?;
     ensure!(entered["count"] == 1, "{entered}");
     ensure!(found.outline().await?.missing().count() == 0);
 
@@ -243,7 +248,7 @@ async fn without_its_lead(cluster: &Running) -> anyhow::Result<()> {
         ("DE", json!(null)),
         ("FR", json!(null)),
     ] {
-        let entered = case.enter(place, "").await?;
+        let entered = case.enter(place).await?;
         ensure!(entered["id"].is_string(), "{entered}");
         let mut warnings = entered["warnings"].as_array().into_iter().flatten();
         let warning = warnings.find(|warning| warning["code"] == "lead_missing");
@@ -281,7 +286,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     for (number, account, subjects) in [("2026/195", account, 2), ("2026/196", &unknown, 1)] {
         let typed = order(number, &account.to_uppercase())?;
         let mut case = DeskCase::of_order(cluster, number, typed).await?;
-        let entered = case.enter("DE", "").await?;
+        let entered = case.enter("DE").await?;
         let view = view(cluster, entered["id"].as_str().context("an id")?.parse()?).await?;
         ensure!((view.selection.count, view.request.subject_count()) == (0, subjects));
     }
@@ -306,7 +311,7 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
         "{said:?}"
     );
 
-    let entered = abroad.enter("DE", "").await?;
+    let entered = abroad.enter("DE").await?;
     ensure!(entered["state"] == "no-data", "{entered}");
     for command in [deny.to_owned(), format!("{deny} 2026/193")] {
         let said = abroad.case.tries(INTAKE, &command).await?;

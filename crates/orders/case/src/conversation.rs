@@ -124,7 +124,6 @@ impl Cases {
             messages,
             later: later.collect(),
             earlier,
-            untyped: Vec::new(),
             answer: case.answer(is_visible),
             changed: case.changed().collect(),
             clearance: if is_visible { self.clearance(id) } else { None },

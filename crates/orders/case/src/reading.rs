@@ -41,7 +41,7 @@ pub struct Reading {
     pub cleared: BTreeSet<Digest>,
     /// The cases that it has corrected or withdrawn.
     pub changed: BTreeSet<Digest>,
-    /// The first of two clerks who close it without a reason.
+    /// The clerk who agreed to close it without a reason. Only stored e-mails have one.
     pub given_up_by: Option<Name>,
     /// The time at which a clerk was first done with its changes.
     pub done_at: Option<Timestamp>,

@@ -45,7 +45,7 @@ conflicts! {
     INBOX_FULL: "files", "inbox_full", "the inbox is full: ask the desk's operator to raise inbox_gib";
     NOT_ASKED: "changes", "not_asked", "it does not fit the e-mail's present answer";
     HAS_CHANGED: "changes", "has_changed", "the e-mail has corrected or withdrawn an order";
-    NOTE_LENGTH: "note", "length", "it is empty or too long";
+    NOTE_LENGTH: "note", "length", "it is too long";
     UNEXPLAINED: "note", "unexplained", "the e-mail has changed no order, so it needs an explanation";
     REPEATED: "id", "mailed_before", "this form has been sent before: see the case's page";
     BEING_SENT: "requests", "being_sent", "an e-mail that answers this request is being sent: see the case's page";

@@ -19,7 +19,7 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Identity, Jurisdiction, Timestamp};
 
 use super::Desk;
-use super::entering::{EnterIn, EntryCall, Preparation};
+use super::entering::{EnterIn, EntryCall, EntryPlace, Preparation};
 use super::entry_reply::{EntryPreparation, EntryReply, findings_problem, read_order};
 
 pub(super) async fn read_people(
@@ -55,10 +55,10 @@ pub(super) async fn read_people(
 
 pub(super) async fn enter(
     desk: Call<Desk>,
-    asked: EnterIn,
+    asked: EntryPlace,
     ask: EnterFound,
 ) -> Result<EntryReply, Problem> {
-    enter_people(desk.service(), &desk.caller, &asked, ask).await
+    enter_people(desk.service(), &desk.caller, &asked.into(), ask).await
 }
 
 /// Enters the request about the people whom searches have found.
@@ -145,14 +145,15 @@ pub(super) async fn enter_people(
     Ok(reply)
 }
 
-/// Does what [`enter`] does with `only`, under a path whose reply has its own type.
+/// Checks or announces the request that [`enter`] would enter.
 pub(super) async fn prepare(
     desk: Call<Desk>,
     mut asked: EnterIn,
     ask: EnterFound,
 ) -> Result<EntryPreparation, Problem> {
     asked.only.get_or_insert(Preparation::Check);
-    Ok(EntryPreparation(enter(desk, asked, ask).await?))
+    let reply = enter_people(desk.service(), &desk.caller, &asked, ask);
+    Ok(EntryPreparation(reply.await?))
 }
 
 /// Returns the files of one jurisdiction. It is an error if there are only those of others.

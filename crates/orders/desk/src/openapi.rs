@@ -22,7 +22,6 @@ pub fn openapi() -> Value {
     table::DESK.add_roles(&mut document);
     add_schemas(&mut document["components"]["schemas"]);
     add_examples(&mut document["paths"]);
-    deprecate_only(&mut document["paths"]);
     document
 }
 
@@ -52,29 +51,6 @@ fn add_schemas(components: &mut Value) {
         (components.as_object_mut(), schemas.into_components())
     {
         all.extend(more);
-    }
-}
-
-/// With `only`, an entry replies without its request. A union as its reply would change the types
-/// of generated clients, so they are sent to another call.
-fn deprecate_only(paths: &mut Value) {
-    for (path, successor) in [
-        ("/v1/requests/{jurisdiction}", "prepareRequest"),
-        ("/v1/found/{jurisdiction}/requests", "prepareFound"),
-    ] {
-        let parameters = paths[path]["post"]["parameters"].as_array_mut();
-        for parameter in parameters
-            .into_iter()
-            .flatten()
-            .filter(|parameter| parameter["name"] == "only")
-        {
-            let text = format!(
-                "Call `{successor}` instead. With this, the reply is an `EntryPreparation`."
-            );
-            parameter["schema"]["description"] = text.as_str().into();
-            parameter["description"] = text.into();
-            parameter["deprecated"] = true.into();
-        }
     }
 }
 

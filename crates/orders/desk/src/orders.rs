@@ -22,7 +22,7 @@ use serde::Serialize;
 use sha2::Sha256;
 
 use super::access::PERSON;
-use super::entering::{EnterIn, EntryCall, Preparation};
+use super::entering::{EnterIn, EntryCall, EntryPlace, Preparation};
 use super::entry_reply::{EntryPreparation, EntryReply, findings_problem, read_order};
 use super::{Custody, Desk};
 
@@ -98,22 +98,23 @@ pub(super) fn salts<Ask: Serialize>(
 
 pub(super) async fn enter(
     desk: Call<Desk>,
-    asked: EnterIn,
+    asked: EntryPlace,
     ask: EnterRequest,
 ) -> Result<EntryReply, Problem> {
     desk.service()
-        .enter_request(&desk.caller, &asked, ask)
+        .enter_request(&desk.caller, &asked.into(), ask)
         .await
 }
 
-/// Does what [`enter`] does with `only`, under a path whose reply has its own type.
+/// Checks or announces the request that [`enter`] would enter.
 pub(super) async fn prepare(
     desk: Call<Desk>,
     mut asked: EnterIn,
     ask: EnterRequest,
 ) -> Result<EntryPreparation, Problem> {
     asked.only.get_or_insert(Preparation::Check);
-    Ok(EntryPreparation(enter(desk, asked, ask).await?))
+    let reply = desk.service().enter_request(&desk.caller, &asked, ask);
+    Ok(EntryPreparation(reply.await?))
 }
 
 impl Desk {

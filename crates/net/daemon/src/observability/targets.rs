@@ -28,15 +28,6 @@ const TARGETS: [(&str, &str); 13] = [
     ("bailiwick_casework", "bailiwick_cli::commands"),
 ];
 
-/// Maps module paths to the paths that they had in a later release, which a filter may also name.
-const FORMER_PATHS: [(&str, &str); 5] = [
-    ("bailiwick_keyholder", "bailiwick_approver"),
-    ("bailiwick_daemon", "bailiwick_service"),
-    ("bailiwick_edge", "bailiwick_gateway::edge"),
-    ("bailiwick_desk", "bailiwick_gateway::desk"),
-    ("bailiwick_witness", "bailiwick_gateway::witness"),
-];
-
 /// Extends a log filter so that a directive for an old module path, which log messages still carry
 /// as their target, also applies to the modules where that code now lives.
 pub(super) fn translate_filter(filter: &str) -> String {
@@ -46,7 +37,7 @@ pub(super) fn translate_filter(filter: &str) -> String {
     directives.sort_by_key(|(target, _)| target.len());
     let mut translated = Vec::new();
     for (target, rest) in directives {
-        for (module, stable) in TARGETS.into_iter().chain(FORMER_PATHS) {
+        for (module, stable) in TARGETS {
             if target.is_empty() {
                 if !rest.is_empty() && !rest.starts_with('[') {
                     translated.push(format!("{module}={rest}"));

@@ -170,7 +170,6 @@ mod tests {
             ("info", &[][..]),
             ("debug", &[vault, pin, desk, status]),
             ("bailiwick_node=debug,info", &[vault, pin, desk]),
-            ("bailiwick_review_routes::wrapping=debug,info", &[pin]),
             ("bailiwick_cli", &[status]),
             ("bailiwick_node::vault::cosigning=debug,info", &[vault]),
             (
@@ -183,9 +182,6 @@ mod tests {
             ),
             ("bailiwick_vault=debug,info", &[vault]),
             ("bailiwick_node::desk=debug,info", &[desk]),
-            ("bailiwick_gateway=debug,info", &[desk]),
-            ("bailiwick_gateway::desk::orders=debug,info", &[desk]),
-            ("bailiwick_gateway::edge=debug,info", &[]),
         ] {
             let targets: Vec<serde_json::Value> = sample_log_output(filter, LogFormat::Json)
                 .lines()

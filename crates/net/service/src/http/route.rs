@@ -205,8 +205,6 @@ fn parse_parameters<Asked: Described + DeserializeOwned>(
     fields.extend(uri.query().map(str::to_owned));
     let bad = |reason: &str| {
         let status = StatusCode::BAD_REQUEST;
-        // Released consoles recognise the error by this field, so only the message names the
-        // parameter.
         let field = "path, query";
         Problem::new(status, field, "malformed", reason)
     };

@@ -63,15 +63,6 @@ impl Work<'_> {
         let now = self.now;
         match statement {
             ChangeStatement::Read { content } => self.read(id, content, &reading),
-            ChangeStatement::No => {
-                check_unchanged(&reading)?;
-                self.update(id, Case::close_reading)
-            }
-            ChangeStatement::Yes { note } => self.try_update(id, |mail| {
-                mail.set_reading_state(ReadingState::Change);
-                mail.comment(&note, by, now)
-                    .map_err(|_| Refused::NOTE_LENGTH)
-            }),
             ChangeStatement::Mark { changed, cleared } => self.mark(id, &changed, cleared),
             _ if reading.state != ReadingState::Change => Err(Refused::NOT_ASKED),
             ChangeStatement::Close { note } if note.trim().is_empty() => {
@@ -87,15 +78,6 @@ impl Work<'_> {
                 })?;
                 self.finish(id, &reading)
             }
-            ChangeStatement::GiveUp if reading.given_up_by.iter().any(|first| *first != by) => {
-                self.finish(id, &reading)
-            }
-            ChangeStatement::GiveUp => self.update(id, |mail| {
-                mail.mail.reading = Some(Reading {
-                    given_up_by: Some(by),
-                    ..reading
-                });
-            }),
         }
     }
 

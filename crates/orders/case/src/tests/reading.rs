@@ -238,29 +238,26 @@ fn a_finished_change_has_a_closed_note_and_only_other_closed_emails_have_a_no() 
     assert_eq!(desk.conversation(harmless).answer, Some(ChangeAnswer::No));
 
     let id = desk.receive();
-    let yes = |text: &str| ChangeStatement::Yes { note: text.into() };
-    desk.state(id, yes("Unclear."));
-
-    for clerk in ["ada", "bea"] {
-        desk.change(id, Change::Stated(ChangeStatement::GiveUp, name(clerk)));
-    }
+    desk.read(id, Content::Change);
+    let note = "Unclear.".to_owned();
+    desk.state(id, ChangeStatement::Close { note });
 
     let closed_at = desk.cases.get(id).and_then(crate::Case::done_at);
     assert!(closed_at.is_some());
     let closed = ChangeNote {
         text: "Unclear.".into(),
         closed_at,
-        given_up_by: Some(name("ada")),
+        given_up_by: None,
     };
     assert_eq!(
         desk.conversation(id).answer,
         Some(ChangeAnswer::Yes(closed))
     );
 
-    // A change that is opened again forgets who has given it up.
-    desk.state(id, yes("A withdrawal."));
+    // A change that is opened again keeps its text.
+    desk.read(id, Content::Change);
     let open = ChangeNote {
-        text: "Unclear.\nA withdrawal.".into(),
+        text: "Unclear.".into(),
         ..ChangeNote::default()
     };
     assert_eq!(desk.conversation(id).answer, Some(ChangeAnswer::Yes(open)));

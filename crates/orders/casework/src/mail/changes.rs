@@ -38,7 +38,7 @@ pub struct ChangeNote {
     pub text: String,
     /// The time at which the note was closed.
     pub closed_at: Option<Timestamp>,
-    /// The first of the two clerks who must agree to close the note without an explanation.
+    /// The clerk who agreed to close the note without an explanation, if the stored e-mail has one.
     pub given_up_by: Option<Name>,
 }
 
@@ -50,13 +50,6 @@ pub enum ChangeStatement {
     Read {
         /// The answer.
         content: Content,
-    },
-    /// Closes an unread e-mail, and leaves it where it is.
-    No,
-    /// Opens the e-mail as a change, and leaves it where it is.
-    Yes {
-        /// A comment.
-        note: String,
     },
     /// Says which orders an open e-mail is about.
     Mark {
@@ -71,8 +64,6 @@ pub enum ChangeStatement {
         /// A comment, which is needed if no order was changed.
         note: String,
     },
-    /// Agrees to close a change without a reason. That takes two clerks.
-    GiveUp,
 }
 
 impl ChangeAnswer {

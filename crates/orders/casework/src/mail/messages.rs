@@ -62,9 +62,6 @@ pub struct Conversation {
     /// The cases that this e-mail has corrected or withdrawn.
     #[serde(default)]
     pub changed: Vec<Digest>,
-    /// Always empty. Release 1.6.0 listed the arrivals for which this change had to wait.
-    #[serde(default)]
-    pub untyped: Vec<Message>,
     /// The clerks' comments, oldest first.
     #[serde(default)]
     pub comments: Vec<Comment>,

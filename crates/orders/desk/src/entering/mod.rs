@@ -44,6 +44,26 @@ const TYPED_SUBJECTS: &str = "scope.subjects";
 const NO_FINDINGS: &str = "{}";
 
 /// The parameters of a call that enters a request.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct EntryPlace {
+    jurisdiction: Jurisdiction,
+    arrival: Option<Digest>,
+    clerk: Option<Name>,
+}
+
+impl From<EntryPlace> for EnterIn {
+    fn from(place: EntryPlace) -> Self {
+        Self {
+            jurisdiction: place.jurisdiction,
+            arrival: place.arrival,
+            only: None,
+            clerk: place.clerk,
+        }
+    }
+}
+
+/// The parameters of an entry or, with `only`, of its preparation.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct EnterIn {
@@ -69,21 +89,35 @@ impl Described for Preparation {
     }
 }
 
-impl Described for EnterIn {
-    const NAME: Option<&'static str> = Some("EnterIn");
-
-    fn schema(schemas: &mut Schemas) -> Value {
+impl EntryPlace {
+    fn fields(schemas: &mut Schemas) -> Object {
         let arrival = "The arrival that has the order's files. Once the order is entered, the arrival is no longer listed.";
-        let only = "Enter nothing, and reply with an `EntryPreparation` unless the desk would refuse the request. \
-                    With `announce`, the arrival's case also stays open until the request is entered.";
         let clerk = "For a scanned order, the caseworker who signs its transcription. The request is entered in \
                      that person's name, who can then neither call the authority back nor review. An order \
                      with its authority's electronic seal needs no transcription, and is entered in the caller's name.";
         Object::new("Where to enter a request, and the arrival that it comes from.")
             .field::<Jurisdiction>(schemas, "jurisdiction", "The jurisdiction.", false)
             .field::<Option<Digest>>(schemas, "arrival", arrival, false)
-            .field::<Option<Preparation>>(schemas, "only", only, false)
             .field::<Option<Name>>(schemas, "clerk", clerk, false)
+    }
+}
+
+impl Described for EntryPlace {
+    const NAME: Option<&'static str> = Some("EntryPlace");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        Self::fields(schemas).finish(true)
+    }
+}
+
+impl Described for EnterIn {
+    const NAME: Option<&'static str> = Some("EnterIn");
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        let only = "By default, the request is only checked. With `announce`, the arrival's case also stays \
+                    open until the request is entered.";
+        EntryPlace::fields(schemas)
+            .field::<Option<Preparation>>(schemas, "only", only, false)
             .finish(true)
     }
 }
@@ -585,6 +619,17 @@ impl Desk {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// If `only` were ignored, a call that means to check a request would enter it.
+    #[test]
+    fn only_a_preparation_takes_the_parameter_only() {
+        let mut parameters = serde_json::json!({"jurisdiction": "DE"});
+        assert!(EntryPlace::deserialize(&parameters).is_ok());
+
+        parameters["only"] = "check".into();
+        assert!(EntryPlace::deserialize(&parameters).is_err());
+        assert!(EnterIn::deserialize(&parameters).is_ok());
+    }
 
     #[test]
     fn a_repeated_entry_with_other_findings_is_a_change() {

@@ -150,10 +150,7 @@ pub(crate) async fn state(
 
     // A clerk is not shown the orders of other jurisdictions, so she cannot say that the change
     // spares them.
-    if matches!(
-        statement,
-        ChangeStatement::Close { .. } | ChangeStatement::GiveUp
-    ) {
+    if matches!(statement, ChangeStatement::Close { .. }) {
         check_reach(&desk, desk.inbox.look(|cases| cases.held_by(id)))?;
     }
 

@@ -101,11 +101,10 @@ pub enum RequestVerb {
         #[arg(long, value_name = "STATE", value_parser = request_state)]
         until: Option<RequestState>,
     },
-    /// Recall or withdraw a request. Nothing more is released for it.
+    /// Recall a request. Nothing more is released for it.
     ///
     /// If the authority has withdrawn its order, use `request state REQUEST withdrawn` instead.
     /// Only that keeps the order from being entered again.
-    #[command(visible_alias = "withdraw")]
     Recall {
         /// The request's id, at least 8 digits of it, or the case reference of its order.
         request: RequestName,

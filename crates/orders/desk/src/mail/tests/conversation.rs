@@ -254,7 +254,7 @@ fn a_statement_about_one_order_releases_no_other_and_hides_no_new_one() -> io::R
             is_authenticated: false,
             ..from(COURT)
         };
-        state(&room, deliver(&room, &earlier), ChangeStatement::No);
+        read_as(&room, deliver(&room, &earlier), Content::NewOrder);
 
         for mail in [forged, from(STRANGER)] {
             deliver(&room, &mail);

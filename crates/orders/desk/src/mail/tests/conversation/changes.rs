@@ -1,7 +1,7 @@
 //! Tests the question what an e-mail contains, across restarts. The model of the courts has the
 //! long sequences.
 
-use bailiwick_casework::mail::changes::ChangeStatement::{Close, GiveUp, Mark, No, Yes};
+use bailiwick_casework::mail::changes::ChangeStatement::{Close, Mark, Read};
 
 use super::*;
 use crate::access::Reach;
@@ -21,6 +21,10 @@ fn state_as(
 
 fn done(note: &str) -> ChangeStatement {
     Close { note: note.into() }
+}
+
+fn has(content: Content) -> ChangeStatement {
+    Read { content }
 }
 
 /// Returns the statement that an e-mail is not about the order that the page of `case` now shows.
@@ -157,7 +161,7 @@ fn an_older_correction_makes_the_later_changes_unread_again() -> io::Result<()> 
             .update(newer, |mail| mail.received_at = MONDAY.plus(DAY))?;
         assert_eq!(file(&room, action, newer, case), Ok(()));
         assert_eq!(
-            state_as(&room, "mila", newer, No),
+            state_as(&room, "mila", newer, has(Content::Neither)),
             refused(Refused::HAS_CHANGED)
         );
         assert_eq!(file(&room, Correct, older, case), Ok(()));
@@ -170,29 +174,28 @@ fn an_older_correction_makes_the_later_changes_unread_again() -> io::Result<()> 
 }
 
 #[test]
-fn a_change_stays_until_it_is_explained_or_two_clerks_give_it_up() -> io::Result<()> {
+fn a_change_stays_until_it_is_explained() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let message = deliver(&room, &from(COURT));
     assert_eq!(file(&room, Discard, message, message), Ok(()));
 
-    let yes = |note: &str| Yes { note: note.into() };
     for (statement, result) in [
-        (GiveUp, refused(Refused::NOT_ASKED)),
-        (yes(" "), refused(Refused::NOTE_LENGTH)),
-        (yes(&"x".repeat(4001)), refused(Refused::NOTE_LENGTH)),
-        (yes("unclear"), Ok(())),
-        (No, refused(Refused::NOT_ASKED)),
+        (done("a duplicate"), refused(Refused::NOT_ASKED)),
+        (has(Content::Change), Ok(())),
+        (has(Content::Neither), refused(Refused::NOT_ASKED)),
         (done(" "), refused(Refused::UNEXPLAINED)),
-        (GiveUp, Ok(())),
-        (GiveUp, Ok(())),
+        (done(&"x".repeat(4001)), refused(Refused::NOTE_LENGTH)),
     ] {
         assert_eq!(state_as(&room, "mila", message, statement), result);
     }
 
     expire(&room, DAY, MONDAY.plus(DAY * 9))?;
     assert!(stored(&room, message).is_open_mail());
-    assert_eq!(state_as(&room, "noah", message, GiveUp), Ok(()));
+    assert_eq!(
+        state_as(&room, "noah", message, done("a duplicate")),
+        Ok(())
+    );
     assert!(!stored(&room, message).is_open_mail());
 
     expire(&room, DAY, MONDAY.plus(DAY * 9))?;
