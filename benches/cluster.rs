@@ -29,6 +29,7 @@ use bailiwick_benches::service::serve_if_asked;
 use bailiwick_benches::world::apply;
 use bailiwick_client::now;
 use bailiwick_client::sealing::{Sealed, Sealing};
+use bailiwick_daemon::terminal;
 use bailiwick_storage::{Disk, OsDisk, RecordStoreOptions};
 use bailiwick_transport::Procedure;
 use bailiwick_types::RequestId;
@@ -48,7 +49,7 @@ fn main() -> ExitCode {
     match measure() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            bailiwick_daemon::terminal::note(&format!("{error:#}"));
+            terminal::note(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }

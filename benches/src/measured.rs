@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use anyhow::Context;
+use bailiwick_daemon::terminal;
 
 /// Calls `measure` with the count given on the command line, or with `usual` if there is none.
 ///
@@ -33,7 +34,7 @@ pub fn measured(measurement: impl Future<Output = anyhow::Result<()>>) -> ExitCo
     match measured {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            bailiwick_daemon::terminal::note(&format!("{error:#}"));
+            terminal::note(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }

@@ -8,17 +8,14 @@ use std::time::Duration;
 
 use bailiwick_envelope::block::{BlockContext, SealedBlock};
 use bailiwick_envelope::certificate::{
-    Member, MemberSignature, TrustRoster, VerifiedCertificate, kid,
+    Member, MemberSignature, Period, TrustRoster, VerifiedCertificate, kid,
 };
 use bailiwick_envelope::header::{SessionHeader, VerifiedHeader};
-use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::offer::{CommitteePlan, KeyOffer, PlannedMember};
 use bailiwick_envelope::release::{PartialBody, PartialPlace};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::{IdentityKey, SigningKey};
-use bailiwick_shard::{
-    CertificatePlan, Command, CommandBody, CommitteePlan, Outcome, PlannedMember, PlannedPeriod,
-    query,
-};
+use bailiwick_shard::{CertificatePlan, Command, CommandBody, Outcome, query};
 use bailiwick_testkit::parties::{france, name, signing_key, slot, trusted};
 use bailiwick_threshold::{
     DecapsulationKey, MemberPart, Opening, OpeningError, Sealer, SelectedRecord, SessionParameters,
@@ -82,7 +79,7 @@ fn certificate_plan(
     members: &BTreeMap<(Role, Slot), MemberKeys>,
 ) -> CertificatePlan {
     let begin = NOW.minus(Duration::from_secs(3600));
-    let period = PlannedPeriod {
+    let period = Period {
         not_before: begin,
         not_after: begin.plus(DAY),
         erase_by: begin.plus(DAY * 31),

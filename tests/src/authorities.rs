@@ -2,7 +2,7 @@
 //! takes effect at once before the first key certificate, and after a day otherwise.
 
 use anyhow::Context;
-use bailiwick_client::keeping;
+use bailiwick_client::register::{confirm_change, propose_change};
 use bailiwick_devcluster::layout::{OPERATOR, SECOND_OPERATOR, name};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::proposal::{AuthorityStatement, CallBack, Change};
@@ -41,8 +41,8 @@ pub async fn enrol(
             replaces: None,
             callback: Some(callback),
         });
-        let proposed = keeping::propose_change(&first, jurisdiction, change).await?;
-        keeping::confirm_change(&second, jurisdiction, proposed.change).await?;
+        let proposed = propose_change(&first, jurisdiction, change).await?;
+        confirm_change(&second, jurisdiction, proposed.change).await?;
     }
 
     Ok(())

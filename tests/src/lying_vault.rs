@@ -13,12 +13,12 @@ use anyhow::Context;
 use bailiwick_api::approver::{Answer, Event};
 use bailiwick_api::cluster::ClusterDescription;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
+use bailiwick_daemon::config::NOTE_KEY;
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::{SigningKey, sha256};
-use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_tlog::{Hash, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_transport::{
     CallError, ConnectOptions, Connection, ExpectedPeer, Handler, Procedure, Refusal, Server,

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Context;
-use bailiwick_service::http::local;
+use bailiwick_daemon::http::local;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
 

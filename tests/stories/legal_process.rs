@@ -18,7 +18,7 @@ use bailiwick_api::desk::OrderPackage;
 use bailiwick_api::edge::RecordInput;
 use bailiwick_api::hold::HoldStep;
 use bailiwick_api::moment::Moment;
-use bailiwick_client::keeping;
+use bailiwick_client::holds;
 use bailiwick_devcluster::layout::INTAKE;
 use bailiwick_devcluster::stage::Window;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -98,7 +98,7 @@ async fn disclosed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     let request = people.enter(&order, None).await?.id;
     let step = HoldStep::Link { hold, request };
     let intake = people.cluster.stage.cluster(INTAKE).map_err(failed)?;
-    let linked = keeping::hold(&intake, people.code(), step).await?;
+    let linked = holds::hold(&intake, people.code(), step).await?;
     ensure!(linked.phase == PreservationPhase::Linked && linked.request == Some(request));
 
     let waited = people.clear(request).await?;

@@ -8,20 +8,17 @@ use anyhow::{Context, ensure};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::{Coverage, OtherParts};
 use bailiwick_casework::entered_before::EnteredBefore;
-use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_casework::reading::wait_for_reading;
-use bailiwick_casework::standing::{Finding, Whereabouts};
 use bailiwick_casework::whole_order::MissingRequests;
 use bailiwick_client::Cluster;
 use bailiwick_devcluster::layout::INTAKE;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::Order;
 use bailiwick_policy::vocabulary::Priority;
-use bailiwick_tests::pages::page;
 use bailiwick_tests::{Running, failed, inside, ip, window};
-use bailiwick_types::{Category, Jurisdiction, RequestState};
+use bailiwick_types::{Jurisdiction, RequestState};
 
 /// Intake's look-ups, made through the library.
 pub(super) struct Clerk {

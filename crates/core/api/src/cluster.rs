@@ -3,8 +3,6 @@
 
 pub use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::proposal::PolicyStatement;
-/// An alias of `VaultNode` for users of this library.
-pub use bailiwick_types::VaultNode as NodeDescription;
 use bailiwick_types::{
     ClusterId, CommandKey, Digest, GroupId, Jurisdiction, Name, NodeId, Region, ShardId, Timestamp,
     VaultNode,

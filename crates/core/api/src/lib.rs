@@ -1,7 +1,7 @@
 //! The message types of Bailiwick's external APIs: the JSON of the HTTP services, and the messages
 //! that clients, approvers and vaults exchange as bincode over `bailiwick-transport`.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! Other programs meet this crate's types in the signatures of `bailiwick-client`.
 //!
 //! This crate only defines the types. `bailiwick_client::calls` pairs each operation with its
 //! request and reply. Signed objects are sent as their canonical bytes.

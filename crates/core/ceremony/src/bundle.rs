@@ -13,7 +13,6 @@
 //! ```
 
 use std::collections::BTreeMap;
-use std::time::UNIX_EPOCH;
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;

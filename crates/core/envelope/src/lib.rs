@@ -1,7 +1,7 @@
 //! The data formats that Bailiwick signs or hashes, such as key certificates, blocks of records,
 //! requests, approvals and leaves of the audit log, each with its verification.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! Other programs meet this crate's types in the signatures of `bailiwick-client`.
 //!
 //! The crate also has their canonical encoding, the domain separation tags, and the forms in which
 //! vaults present these objects together ([`evidence`], [`case`]). It follows
@@ -28,9 +28,6 @@ mod signature_check;
 pub mod tags;
 
 pub use bailiwick_hashing::{Message, SecretDigests};
-#[doc(hidden)]
-// Earlier releases called this module `former`.
-pub use committee::departed_members as former;
 #[cfg(feature = "full")]
 pub use committee::{authorisation, residency};
 pub use committee::{

@@ -11,7 +11,7 @@ use std::time::Duration;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_types::account::{self, AccountError};
-use bailiwick_types::limits::{SCOPE_LINES, TEXT_BYTES};
+use bailiwick_types::limits::{ORDER_BYTES, SCOPE_LINES, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Jurisdiction, Minute, Name, SubjectPseudonym, Timestamp};
 use serde::Deserialize;
 
@@ -23,8 +23,6 @@ use crate::utc_offset::{UtcOffset, WrittenOffsets};
 use crate::vocabulary::{
     CaseType, DataCategory, Extent, IssuerKind, Priority, SubjectRole, VictimClass,
 };
-
-pub use bailiwick_types::limits::ORDER_BYTES;
 
 /// How long before its log time a request for the current phone number may have been prepared. This
 /// allows for the clerk's clock and for retries.

@@ -26,6 +26,7 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::order::{CaseDocument, OrderDocument, SealedFile, attachments_digest};
 use bailiwick_envelope::panel::PanelDecision;
+use bailiwick_envelope::people::PanelMember;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{
@@ -53,7 +54,7 @@ use crate::follower::LogFollower;
 use crate::follower::ended_requests::OFFICER_KNOWN;
 use crate::order_history::CaseHistory;
 use crate::subjects::SubjectsConfirmed;
-use crate::trust::{JurisdictionTrust, PanelMember, PolicyCopies, Seat};
+use crate::trust::{JurisdictionTrust, PolicyCopies, Seat};
 
 /// The approver's own data, from which it assembles the facts of a case.
 #[derive(Clone, Copy, Debug)]

@@ -40,7 +40,6 @@ pub mod trust;
 #[cfg(test)]
 mod tests;
 
-// Earlier releases had these modules at the crate's root.
 pub use case::{assess, earlier_requests, found, links, subjects};
 pub use follower::{
     continuation, facts, key_lifecycle, logged_capsules, logged_indexes, order_history, partitions,
@@ -57,7 +56,7 @@ pub use continuation::{AcceptedContinuation, ContinuationRefusal};
 pub use cosignatures::Cosignatures;
 pub use earlier_requests::{EarlierRequests, OtherRequestError};
 pub use erasure::{ErasureAction, ErasureError, OwnErasures, UnverifiedKeys};
-pub use evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, ProvenLeaf};
+pub use evidence::{EvidenceBlock, EvidencePage};
 pub use facts::{LeafPlace, LogFacts, RequestHistory};
 pub use follower::ended_requests::EndedRequests;
 pub use follower::{AgreedTree, CosignError, FollowError, LogFollower, PersistedFollower};
@@ -83,8 +82,8 @@ pub use second_looks::{SecondLookEffect, SecondLooks};
 pub use subjects::{OpenedOrder, SubjectRefusal, SubjectsConfirmed};
 pub use succession::SeenUpdates;
 pub use trust::{
-    Budget, Caseworker, JurisdictionTrust, OrderBudget, PanelMember, PolicyCopies, PolicyCopyError,
-    PolicyReference, Seat, TrustError, TrustFile, TrustedRecipient,
+    Budget, JurisdictionTrust, OrderBudget, PolicyCopies, PolicyCopyError, PolicyReference, Seat,
+    TrustError, TrustFile, TrustedRecipient,
 };
 pub use voucher::{ForkEvidence, VouchedCheckpoint};
 pub use witnesses::OutsideWitnesses;

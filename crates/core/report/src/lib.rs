@@ -2,7 +2,7 @@
 //! opens a quarter's leaves, counts them, builds tables from the counts, and renders the published
 //! files.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! ```text
 //! log -> openings -> counts -> tables -> report.csv, report.json, short.csv, index.html

@@ -1,6 +1,6 @@
 //! Merkle log, checkpoints, proofs and cosignatures of one transparency log.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! Other programs meet this crate's types in the signatures of `bailiwick-client`.
 //!
 //! | module | specification |
 //! |---|---|

@@ -2,7 +2,7 @@
 //! times, limits and the states of a request. This crate also has the bincode codec, and the traits
 //! of the ordered store on which the state machines run.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! Other programs meet this crate's types in the signatures of `bailiwick-client`.
 //!
 //! Signing, hashing and encryption are in `bailiwick-envelope`. This crate uses no clock, socket,
 //! file or source of randomness.

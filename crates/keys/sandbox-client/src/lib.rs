@@ -17,10 +17,9 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use bailiwick_types::seal::{Revocation, VerifiedSignature};
+use bailiwick_types::seal::{Revocation, SealFailure, VerifiedSignature};
 use bailiwick_types::{Digest, Timestamp, codec};
 
-pub use bailiwick_types::seal::SealFailure;
 use parent::Limits;
 use verdicts::Verdicts;
 

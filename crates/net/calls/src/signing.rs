@@ -12,7 +12,6 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::root::RootStatus;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
-use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, RejectionCode, ShardId};
 use futures::TryFutureExt;
 use futures::future::BoxFuture;

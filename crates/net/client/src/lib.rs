@@ -2,7 +2,7 @@
 //! operators and auditors use it to talk to a cluster. It verifies the vaults' answers against the
 //! caller's own trust file.
 //!
-//! This crate is part of the offered library: its released items are never removed or changed.
+//! Its Rust interface may change in any release.
 //!
 //! # Store a phone number
 //! A backend needs only its client certificate and the address of an edge. It saves the time of
@@ -93,15 +93,6 @@ pub use requests::{
 pub use transparency::history::Forked;
 pub use transparency::{auditor, certificates, checkpoint, mirror, opened, receipt, web};
 pub use trust::{JurisdictionTrust, TrustFile};
-
-/// Re-exports [`erasure`], [`holds`] and [`register`] under the module name that earlier releases
-/// used.
-#[doc(hidden)]
-pub mod keeping {
-    pub use crate::erasure::*;
-    pub use crate::holds::*;
-    pub use crate::register::*;
-}
 
 use std::sync::{Mutex, MutexGuard};
 

@@ -1,5 +1,5 @@
-//! What every service needs in order to run. The key holder uses only this crate, and the other
-//! services reach it through `bailiwick-service`, which re-exports all of it.
+//! What every service needs in order to run. The key holder uses only this crate. The other
+//! services also use `bailiwick-service`.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!

@@ -9,8 +9,6 @@ use bailiwick_topology::ClusterView;
 use bailiwick_transport::Procedure;
 use bailiwick_types::{Name, PeerRole, RequestId, ShardId};
 
-pub use crate::packed_evidence::READ_PACKED_EVIDENCE;
-
 /// The call of [`Procedure::ReadDirectory`].
 pub const READ_DIRECTORY: Call<(), ClusterView> = Call::new(Procedure::ReadDirectory);
 /// The call of [`Procedure::ReadHealth`].

@@ -23,8 +23,6 @@ impl ApiError {
     }
 }
 
-pub use bailiwick_health::jurisdiction_of;
-
 #[cfg(test)]
 mod tests {
     use axum::response::IntoResponse;

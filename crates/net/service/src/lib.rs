@@ -1,5 +1,5 @@
-//! The infrastructure that all services and commands share. It depends on none of them. It
-//! re-exports all of `bailiwick-daemon`, and adds the parts that the key holder does without:
+//! The infrastructure that services and commands share. It depends on none of them. It builds on
+//! `bailiwick-daemon`, and has the parts that the key holder does without.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
@@ -19,6 +19,3 @@ pub mod compat;
 pub mod config;
 pub mod failure;
 pub mod http;
-
-pub use bailiwick_daemon::*;
-pub use http::local;

@@ -3,11 +3,10 @@
 //! A misspelt account has no records either. So a second person must have compared the targets with
 //! the original.
 
-use bailiwick_envelope::case::{PendingStep, RequestView};
+use bailiwick_client::normalise::target::{Reading, read_target};
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_types::RequestState;
-
-use crate::target::{Reading, read_target};
 
 /// The reason why a letter cannot be written yet.
 pub const NOT_COMPARED: &str = "no records were found, and no second person has compared the order's targets with its original";

@@ -13,6 +13,7 @@ use bailiwick_client::normalise::may_be_phone;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Policy;
+use bailiwick_policy::origin::Origin;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{has_mark, marked, number_or_address};
@@ -21,7 +22,7 @@ use futures::future::{LocalBoxFuture, join, join_all};
 
 use crate::confirmations::ConfirmationLookup;
 use crate::entry::Entered;
-use crate::last_address::{LastAddresses, Origin};
+use crate::last_address::LastAddresses;
 use crate::losses::Inquiry;
 use crate::profile::{Profile, policies, pseudonym_key};
 

@@ -1,7 +1,7 @@
 //! Reads and creates the files that users name on the command line. Existing files are never
 //! overwritten.
 //!
-//! Key files are handled in `keys`, and files that services replace in `bailiwick_service::files`.
+//! Key files are handled in `keys`, and files that services replace in `bailiwick_daemon::files`.
 
 use std::fs::OpenOptions;
 use std::io::Write;

@@ -25,6 +25,7 @@ use bailiwick_envelope::letter_case::canonical_spelling;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::last_address::LastAddress;
+use bailiwick_policy::origin::Origin;
 use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::unmarked;
@@ -34,8 +35,6 @@ use futures::future::{BoxFuture, join_all};
 use crate::confirmations::ConfirmationLookup;
 use crate::entered_before::all_requests_about;
 use crate::entry::{Entered, whole_window};
-
-pub use bailiwick_policy::origin::Origin;
 
 /// How long to wait for another jurisdiction.
 const PATIENCE: Duration = Duration::from_secs(10);

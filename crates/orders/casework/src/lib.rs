@@ -102,5 +102,4 @@ pub mod time_zone;
 pub mod whole_order;
 pub mod yearly_report;
 
-pub use bailiwick_client::normalise::target;
 pub use summary::summary as order_summary;

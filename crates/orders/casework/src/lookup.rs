@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::RecordPlaces;
 use bailiwick_api::schema::{Described, Schemas};
+use bailiwick_daemon::review::account_records::AccountRecords;
+use bailiwick_daemon::review::links::LinkReport;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::account::{AccountError, named};
@@ -15,9 +17,6 @@ use serde_json::{Value, json};
 use crate::mail::note::MailNote;
 use crate::review::doubts::Doubts;
 use crate::review::earlier_owner::EarlierOwner;
-use crate::review::links::LinkReport;
-
-pub use bailiwick_service::review::account_records::AccountRecords;
 
 /// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`,
 /// because it names them.

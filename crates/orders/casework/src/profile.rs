@@ -11,6 +11,7 @@ use bailiwick_client::{JurisdictionTrust, TrustFile};
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_daemon::files::{read_pseudonym_key, read_secret};
 use bailiwick_daemon::joined::{MemberFolder, complete};
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::SigningKey;
 use bailiwick_policy::vocabulary::EncryptionForm;
 use bailiwick_policy::{Policy, Register};
@@ -129,7 +130,7 @@ impl Profile {
         if let Ok(Some(joined)) = MemberFolder::from_config(path)
             && let Err(error) = joined.refresh()
         {
-            bailiwick_daemon::terminal::note(&format!("warning: {error:#}"));
+            terminal::note(&format!("warning: {error:#}"));
         }
         Self::parse(&text, base).or_usage(
             format!("{} is not a valid profile", path.display()),

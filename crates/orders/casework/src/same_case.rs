@@ -9,12 +9,12 @@ use bailiwick_client::{Cluster, SendError, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::origin::Origin;
 use bailiwick_policy::{Policy, is_same_reference};
 use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use crate::last_address::Origin;
 use crate::losses::READ_TIMEOUT;
 use crate::request_pages::{PAGE, read_pages};
 

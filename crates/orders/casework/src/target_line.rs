@@ -9,10 +9,10 @@
 
 use std::time::Duration;
 
+use bailiwick_client::normalise::target::{Reading, read_target};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Jurisdiction, Timestamp};
 
-use crate::target::{Reading, read_target};
 use crate::time_zone::Zone;
 
 const DAY_SECONDS: u64 = 86_400;

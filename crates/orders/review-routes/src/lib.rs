@@ -1,5 +1,5 @@
 //! The parts of an approver that need none of its keys: the routes for its reviewers' console, and
-//! the rest of `bailiwick order read`. Everything else is re-exported from `bailiwick-keyholder`.
+//! the rest of `bailiwick order read`. Everything else is in `bailiwick-keyholder`.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
@@ -17,12 +17,12 @@ use std::sync::Arc;
 use bailiwick_daemon::config::ConsoleSection;
 use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_keyholder::reviewers::Questions;
+use bailiwick_keyholder::{ApproverOptions, run_with};
 use bailiwick_service::http::local::{LocalCaller, serve_local};
 use bailiwick_types::{Name, PeerRole};
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
 
-pub use bailiwick_keyholder::*;
 pub use orders::{find_order, read_order, read_order_with_request};
 
 /// Runs a key holder and its console's routes in one process, until `stop` is cancelled.

@@ -21,12 +21,9 @@ use std::time::Duration;
 use bailiwick_order_files::{Attachment, Fax, Mail};
 use bailiwick_sandbox_client::{ARGUMENT, FIND_SEAL, Reader, SealAnswer, SealQuestion, set_reader};
 use bailiwick_signature::{TrustedCertificates, find_signed};
-use bailiwick_types::seal::{Revocation, VerifiedSignature};
+use bailiwick_types::seal::{Revocation, SealFailure, VerifiedSignature};
 use bailiwick_types::{Digest, Timestamp, codec};
 use bytes::Bytes;
-
-pub use bailiwick_sandbox_client::UNCONFINED_VARIABLE;
-pub use bailiwick_signature::SealFailure;
 
 /// The processor time of a child. An ordinary seal takes a few milliseconds.
 const PROCESSOR_SECONDS: u64 = 10;

@@ -30,7 +30,6 @@ mod tests;
 #[cfg(test)]
 mod vectors;
 
-pub use bailiwick_types::seal::{Revocation, SealFailure, VerifiedSignature};
 pub use container::unpack;
 pub use pdf::Addition;
 pub use trusted::{TrustedCertificates, TrustedError};

@@ -8,6 +8,7 @@ use std::process::Command;
 use std::time::{Duration, SystemTime};
 
 use bailiwick_types::Timestamp;
+use bailiwick_types::seal::Revocation;
 use tempfile::TempDir;
 
 mod formats;
@@ -15,8 +16,8 @@ mod issuers;
 
 use crate::pdf::tests::sample::{Sample, invisible_field, placeholder_signature, stream_object};
 use crate::{
-    Addition, Revocation, SignatureRefusal, TrustedCertificates, TrustedError, earlier_revisions,
-    find_signed, unpack, verify,
+    Addition, SignatureRefusal, TrustedCertificates, TrustedError, earlier_revisions, find_signed,
+    unpack, verify,
 };
 
 const ORDER: &[u8] = b"<order>2026/4711</order>\n";

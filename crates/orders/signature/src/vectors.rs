@@ -6,10 +6,11 @@
 use std::time::Duration;
 
 use bailiwick_types::Timestamp;
+use bailiwick_types::seal::Revocation;
 use x509_parser::pem::parse_x509_pem;
 
 use crate::path::{Certificate, DistrustReason};
-use crate::{Revocation, SignatureRefusal, TrustedCertificates, TrustedError, revocation, verify};
+use crate::{SignatureRefusal, TrustedCertificates, TrustedError, revocation, verify};
 
 const ORDER: &[u8] = b"<order>2026/4711</order>\n";
 const ISSUER: &[u8] = include_bytes!("vectors/issuer.pem");

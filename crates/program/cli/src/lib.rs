@@ -5,8 +5,7 @@
 //!
 //! It is a library so that tests run exactly this program ([`main_with`]) without a binary that was
 //! built earlier. The other commands are in `bailiwick-commands`, and `bailiwick dev` is in
-//! `bailiwick-devcluster`. Their modules are re-exported here under the paths that earlier releases
-//! offered.
+//! `bailiwick-devcluster`.
 
 mod approver_checkpoint;
 pub mod commands;
@@ -18,16 +17,13 @@ mod reference;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
+use bailiwick_commands::output;
 use bailiwick_daemon::failure::FailureKind;
 use clap::FromArgMatches;
 
 use commands::Arguments;
 
 pub use approver_checkpoint::read_approver_checkpoint;
-pub use bailiwick_casework::{files, keys, profile};
-pub use bailiwick_commands::{caller, connect, output, runtime};
-pub use bailiwick_devcluster::{self as dev, demo};
-pub use bailiwick_service::failure;
 
 /// Runs the program with these arguments, the first of which is its name.
 pub fn main_with<I>(arguments: I) -> ExitCode

@@ -11,10 +11,6 @@ use bailiwick_daemon::terminal::note;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 
-pub use bailiwick_service::failure::calls::{
-    disclosure_failure, edge_failure, review_failure, search_failure, verification_failure,
-};
-
 /// How long a command looks for a leader before it gives up.
 pub const DEADLINE: Duration = Duration::from_secs(20);
 /// The timeout for one call to an edge.

@@ -12,7 +12,7 @@ use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_daemon::data_folder::keeping_owner;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_daemon::files::read_secret;
-use bailiwick_daemon::{revocations, runtime};
+use bailiwick_daemon::{revocations, runtime, terminal};
 use bailiwick_envelope::Canonical;
 use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_keyholder::{read_disputed_header, reveal_disputed_key};
@@ -114,7 +114,7 @@ pub(crate) fn save(disputes: &[Dispute], folder: &Path) {
         };
 
         match saved {
-            Ok(()) => output::note(&format!(
+            Ok(()) => terminal::note(&format!(
                 "saved the evidence for `bailiwick dispute reveal` in {}; keep it as secret as the \
                  records",
                 path.display()

@@ -33,8 +33,6 @@ use crate::order::served;
 use crate::order::submission::count_order_once;
 use crate::output::{Output, counted};
 
-pub use bailiwick_casework::holds::named;
-
 /// `bailiwick hold`.
 #[derive(Debug, Subcommand)]
 pub enum HoldVerb {

@@ -52,5 +52,3 @@ pub mod serving;
 pub mod setup;
 pub mod status;
 pub mod trust_check;
-
-pub use bailiwick_service::{data_folder, runtime};

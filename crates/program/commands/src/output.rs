@@ -9,11 +9,10 @@ use std::os::fd::AsFd;
 use std::sync::OnceLock;
 
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use comfy_table::presets::NOTHING;
 use comfy_table::{ContentArrangement, Table};
 use serde::Serialize;
-
-pub use bailiwick_service::terminal::note;
 
 /// The first error of a write to standard output.
 static WRITE_ERROR: OnceLock<io::Error> = OnceLock::new();

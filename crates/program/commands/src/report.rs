@@ -13,7 +13,9 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_casework::files;
 use bailiwick_casework::profile::Profile;
-use bailiwick_casework::report::{OPENINGS, assemble, display_rule, leaves, name_provider, parts};
+use bailiwick_casework::report::{
+    OPENINGS, assemble, display_rule, leaves, name_provider, open, parts,
+};
 use bailiwick_client::certificates::{needed, read_certificates};
 use bailiwick_client::intake::find_request;
 use bailiwick_client::mirror::LogFolder;
@@ -41,8 +43,6 @@ use futures::future::LocalBoxFuture;
 use crate::caller::Caller;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed};
-
-pub use bailiwick_casework::report::open;
 
 /// `bailiwick report`.
 #[derive(Debug, Subcommand)]

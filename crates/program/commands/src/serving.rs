@@ -5,11 +5,10 @@ use std::path::{Path, PathBuf};
 use bailiwick_daemon::config::ConfigError;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::runtime::{load_config, run_service, shutdown_token};
+use bailiwick_keyholder::program::check_exit;
 use clap::Args;
 use futures::future::BoxFuture;
 use tokio_util::sync::CancellationToken;
-
-pub use bailiwick_review_routes::program::check_exit;
 
 /// Options of a service.
 #[derive(Clone, Debug, Args)]

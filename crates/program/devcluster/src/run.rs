@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bailiwick_commands::output;
 use bailiwick_daemon::failure::{Failure, ForFile};
-use bailiwick_daemon::runtime;
+use bailiwick_daemon::{runtime, terminal};
 use bailiwick_types::{Threshold, Timestamp};
 use clap::Args;
 use futures::future::LocalBoxFuture;
@@ -64,9 +64,9 @@ pub fn run(options: &DevOptions) -> Result<(), Failure> {
         }
     });
 
-    output::note("stopping");
+    terminal::note("stopping");
     for name in fleet.stop_all() {
-        output::note(&format!("{name} did not stop in time and was killed"));
+        terminal::note(&format!("{name} did not stop in time and was killed"));
     }
 
     ended
@@ -96,7 +96,7 @@ fn prepare_searching(
 
         if layout.ports().base() != port {
             let base = layout.ports().base();
-            output::note(&format!(
+            terminal::note(&format!(
                 "the cluster in {} keeps its first port, {base}",
                 data.display()
             ));
@@ -104,14 +104,14 @@ fn prepare_searching(
 
         if layout.committee() != committee {
             let kept = layout.committee();
-            output::note(&format!(
+            terminal::note(&format!(
                 "the cluster in {} keeps its committees of {kept}",
                 data.display()
             ));
         }
 
         if searches_abroad {
-            output::note(&format!(
+            terminal::note(&format!(
                 "the cluster in {} keeps its policies",
                 data.display()
             ));
@@ -148,13 +148,13 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
         failure = first_end(fleet) => Err(failure),
     };
     if let Err(failure) = desk {
-        output::note(&failure.to_string());
+        terminal::note(&failure.to_string());
     }
 
     Box::pin(super::investigators::register(layout)).await?;
     set_up(layout, &mut |line| {
         steps.tell(&line);
-        output::note(&line);
+        terminal::note(&line);
     })
     .await?;
     output::print(&usage(layout));
@@ -238,7 +238,7 @@ async fn watch(fleet: &mut Fleet) {
     loop {
         for child in fleet.ended() {
             let log = fleet.log_of(&child.name);
-            output::note(&child.describe(&log));
+            terminal::note(&child.describe(&log));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }

@@ -33,9 +33,6 @@ mod space;
 mod state_machine;
 mod storage;
 
-#[doc(hidden)]
-// The name that this type had in earlier releases.
-pub use bailiwick_types::VaultNode as PeerAddress;
 pub use consistency::agreement::Agreement;
 pub use consistency::comparison::{Content, OtherReplica, ReplicaComparison};
 pub use error::{AdministerError, AskError, HostError, ProposeError, ReadError};
@@ -55,7 +52,7 @@ pub use repair::former_store::FORMER_STORE;
 pub use repair::memory::DAMAGE_NOTE;
 pub use space::{SPARE_FILE, Space};
 pub use state_machine::{
-    Fit, History, Machines, StateMachine, machines_up_to, shard_layout, shard_machines,
+    History, Machines, StateMachine, machines_up_to, shard_layout, shard_machines,
 };
 pub use storage::backup_entries::LogEntries;
 pub use storage::incoming::INCOMING_PREFIX;

@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-pub use bailiwick_shard::history::Fit;
-use bailiwick_shard::history::{self, Head};
+use bailiwick_shard::history::{self, Fit, Head};
 use bailiwick_shard::query::{adopted_version, losses, residency};
 use bailiwick_shard::version::{too_new, version_of};
 use bailiwick_shard::{

@@ -7,6 +7,6 @@
 
 pub use crate::compat::wire::{Command, CommandBody};
 pub use crate::payloads::{
-    CertificatePlan, CommitteePlan, Entry, FrozenParts, HomeState, ListedBlock, MemberRefusal,
-    OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod, SubmittedOrder, Unused,
+    CertificatePlan, Entry, FrozenParts, ListedBlock, MemberRefusal, OrderWithFiles, PartClaim,
+    SubmittedOrder, Unused,
 };

@@ -80,9 +80,8 @@ pub use administration::residency::{ResidencyRow, ResidencyStatus, WaitingReside
 pub use apply::apply;
 pub use cases::hold_rows::{HoldRow, LoggedHoldDecision};
 pub use command::{
-    CertificatePlan, Command, CommandBody, CommitteePlan, Entry, FrozenParts, HomeState,
-    ListedBlock, MemberRefusal, OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod,
-    SubmittedOrder,
+    CertificatePlan, Command, CommandBody, Entry, FrozenParts, ListedBlock, MemberRefusal,
+    OrderWithFiles, PartClaim, SubmittedOrder,
 };
 #[doc(hidden)]
 pub use job::kinds::{JOB_KINDS, job_kind};
@@ -102,4 +101,3 @@ pub use retention::RetentionView;
 pub use signatures::{HomeProof, Proof, SignedHold};
 pub use state::tables::{LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED};
 pub use version::{CommandVersion, Feature, TOMBSTONES_SINCE};
-pub use view::{RequestState, SessionState};

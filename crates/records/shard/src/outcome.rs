@@ -5,12 +5,12 @@ use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::ending::{EndingReceipt, WaitingEnding};
 use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_envelope::selection::Selection;
+use bailiwick_types::RequestState;
 use bailiwick_types::codec::{self, CodecError};
 use bailiwick_types::{CertificateId, Digest, RequestId, SelectionId, SessionId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::rejection::Rejection;
-use crate::view::RequestState;
 
 /// The result of applying a command to a shard.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,9 +1,11 @@
 //! The larger values that a shard's commands carry. They are stored in the Raft log, and some also
 //! in rows, so their encoding must not change.
 
+use bailiwick_envelope::certificate::Period;
 use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::keys::{SignatureError, SigningKey, sign};
 use bailiwick_envelope::layout::LayoutHistory;
+use bailiwick_envelope::offer::CommitteePlan;
 use bailiwick_envelope::order::{SealedDocument, SealedFile};
 use bailiwick_envelope::partition::PartitionRoot;
 use bailiwick_envelope::preservation::HoldOrigin;
@@ -16,10 +18,6 @@ use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_envelope::{Encoder, IdentityKey, Signature, SignatureTag};
 use bailiwick_types::{Jurisdiction, KeyId, Region, RequestId, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
-
-pub use bailiwick_envelope::certificate::Period as PlannedPeriod;
-pub use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
-pub use bailiwick_envelope::partition::HomeState;
 
 /// A request or hold that an intake service enters. Each names the person on whose behalf it is
 /// entered.
@@ -111,7 +109,7 @@ pub struct CertificatePlan {
     /// The end of the certificate's validity, exclusive.
     pub not_after: Timestamp,
     /// The key periods, in order.
-    pub periods: Vec<PlannedPeriod>,
+    pub periods: Vec<Period>,
 }
 
 impl CertificatePlan {

@@ -5,13 +5,10 @@
 use bailiwick_envelope::certificate::{CertificateBody, KeyCertificate};
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_envelope::selection::Selection;
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_types::{ClusterId, Digest, KeyId, Name, Role, SessionId, ShardId, Slot, Timestamp};
 
 use crate::payloads::CertificatePlan;
-
-pub use bailiwick_envelope::enrolment::Enrolment as Enrolled;
-pub use bailiwick_envelope::session_state::SessionState;
-pub use bailiwick_types::RequestState;
 
 /// A draft that did not become a certificate is forgotten after this long.
 pub(crate) const DRAFT_LIFETIME: std::time::Duration =

@@ -83,7 +83,6 @@ use publication::published::PublishedLogs;
 use requests::spool::Spool;
 use snapshots::Snapshots;
 
-pub use bailiwick_service::config::vault::NOTE_KEY;
 pub(crate) use cluster::disk_file::DISK_FILE;
 pub(crate) use publication::published::{DAMAGED_PUBLISHED, PUBLISHED};
 pub use start::{VaultOptions, run, run_with_regions};

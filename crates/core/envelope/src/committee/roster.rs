@@ -27,11 +27,6 @@ use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
 pub use crate::committee::effective_threshold::{EffectiveThreshold, EffectiveThresholds};
-#[doc(hidden)]
-// Earlier releases used these names.
-pub use crate::committee::effective_threshold::{
-    EffectiveThreshold as RoleStanding, EffectiveThresholds as Standing,
-};
 pub use crate::committee::roster_error::{NotInForce, RosterError};
 
 /// The delay between logging an update and its coming into force. It gives other members time to

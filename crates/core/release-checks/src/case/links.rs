@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_envelope::coverage::{BlockProof, BlocksRoot};
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_envelope::theft::DeclaredTheft;
@@ -17,7 +18,6 @@ use bailiwick_policy::connection::{Fit, SeenLogin};
 use bailiwick_tlog::{Hash, leaf_hash, verify_inclusion};
 use bailiwick_types::{SubjectPseudonym, Timestamp};
 
-use crate::evidence::ProvenLeaf;
 use crate::follower::LogFollower;
 use crate::trust::JurisdictionTrust;
 

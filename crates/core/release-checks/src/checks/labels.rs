@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::certificate::VerifiedCertificate;
+use bailiwick_envelope::evidence::{EvidenceRecord, ProvenLeaf};
 use bailiwick_envelope::header::{HeaderError, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::keys::SignatureError;
 use bailiwick_envelope::leaf::LeafContent;
@@ -31,7 +32,7 @@ use crate::checks::partitions::TouchedPartitions;
 use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
 use crate::checks::retractions::SignedRetractions;
-use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, PAGE_RECORDS, ProvenLeaf};
+use crate::evidence::{EvidenceBlock, EvidencePage, PAGE_RECORDS};
 use crate::key_lifecycle::KeptPeriods;
 use crate::trust::{JurisdictionTrust, Seat};
 

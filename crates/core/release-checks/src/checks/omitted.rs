@@ -29,6 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_envelope::block::BatchManifest;
+use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::layout::Layout;
@@ -41,7 +42,7 @@ use bailiwick_types::{KeyId, RecordId, RequestId, SessionId, Timestamp};
 
 use crate::checks::labels::VerifiedLabels;
 use crate::checks::request::LoggedRequest;
-use crate::evidence::{EvidencePage, EvidenceRecord};
+use crate::evidence::EvidencePage;
 use crate::follower::LogFollower;
 use crate::key_lifecycle::KeyLifecycle;
 use crate::trust::{JurisdictionTrust, PolicyCopies};

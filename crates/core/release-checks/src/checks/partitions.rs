@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tlog::{Hash, VerifyError, leaf_hash, verify_inclusion};
@@ -11,7 +12,6 @@ use bailiwick_types::RequestId;
 
 use crate::checks::checkpoint::{CheckpointReference, FoldedCheckpoint};
 use crate::checks::request::LoggedRequest;
-use crate::evidence::ProvenLeaf;
 use crate::follower::LogFollower;
 use crate::partitions::LoggedRoot;
 

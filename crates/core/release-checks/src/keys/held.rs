@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::closing::HeldInPeriod;
+use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::hold::{
     Capsule, CapsuleStatement, HoldAction, HoldError, HoldQuorum, HoldStatement,
@@ -32,7 +33,7 @@ use bailiwick_tlog::{Hash, MerkleTree, VerifyError};
 use bailiwick_types::{Digest, HoldId, KeyId, Name, SessionId, Timestamp};
 
 use crate::checks::{CosignedCheckpoint, SignedRetractions};
-use crate::evidence::{EvidenceBlock, EvidencePage, EvidenceRecord, PAGE_RECORDS};
+use crate::evidence::{EvidenceBlock, EvidencePage, PAGE_RECORDS};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{KeysError, MemberKeys};
 use crate::trust::JurisdictionTrust;

@@ -4,10 +4,9 @@
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::block::BatchManifest;
+use bailiwick_envelope::evidence::{EvidenceRecord, ProvenLeaf};
 use bailiwick_envelope::header::SessionHeader;
 use serde::{Deserialize, Serialize};
-
-pub use bailiwick_envelope::evidence::{EvidenceRecord, ProvenLeaf};
 
 /// The maximum number of records in one page of evidence.
 pub const PAGE_RECORDS: usize = 1024;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_envelope::coverage::BlockProof;
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
@@ -13,7 +14,6 @@ use bailiwick_types::Digest;
 
 use super::found::{ADDRESS, NUMBER, search_for_proof, world};
 use super::world::{NOON, name};
-use crate::evidence::ProvenLeaf;
 use crate::links::{EarlierBlocks, LinkCheck, check_links};
 
 const SECOND: Duration = Duration::from_secs(1);

@@ -4,6 +4,7 @@
 
 mod parts;
 
+use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::partition::{PartitionRoot, partition_of};
 use bailiwick_envelope::selection::Selection;
@@ -12,7 +13,6 @@ use bailiwick_types::{Digest, RequestId, Role, ShardId, Timestamp, codec};
 
 use super::world::{Case, NOON, World, france, persist, seat, subject};
 use crate::checks::{LabelRefusal, PartitionRefusal, TouchedPartitions};
-use crate::evidence::ProvenLeaf;
 use crate::follower::{FollowError, LogFollower};
 use crate::partitions::PartitionFacts;
 use crate::refusal::ReleaseRefusal;

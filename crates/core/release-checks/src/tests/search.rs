@@ -1,6 +1,7 @@
 //! Tests searches for the users of a phone number or an IP address, and attacks on the sessions
 //! that a search selects.
 
+use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry};
 use bailiwick_envelope::selection::Selection;
@@ -10,7 +11,7 @@ use bailiwick_types::{Category, Digest, Role, SubjectPseudonym};
 
 use super::world::{Case, NOON, SecondVoter, World, name, seat, subject};
 use crate::checks::{ConfirmationRefusal, LabelRefusal, PolicyRefusal};
-use crate::evidence::{EvidencePage, EvidenceRecord};
+use crate::evidence::EvidencePage;
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
 use crate::trust::Seat;

@@ -20,16 +20,16 @@ mod instant;
 mod json;
 mod numbering;
 mod phone;
-// Shared with `bailiwick-edge`, and not part of the offered library.
+// This is public only for `bailiwick-edge`.
 #[doc(hidden)]
 pub mod record_text;
 mod row;
 #[cfg(test)]
 mod tests;
-// Shared with `bailiwick-casework`, and not part of the offered library.
+// This is public only for `bailiwick-casework`.
 #[doc(hidden)]
 pub mod target;
-// Shared with `bailiwick-import`, and not part of the offered library.
+// This is public only for `bailiwick-import`.
 #[doc(hidden)]
 pub mod written_time;
 #[doc(hidden)]

@@ -7,11 +7,11 @@ use std::time::Duration;
 use bailiwick_api::request::RequestSummary;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_types::{Jurisdiction, RejectionCode, RequestState};
+use bailiwick_types::{Jurisdiction, RequestState};
 use futures::future::{BoxFuture, join_all};
 
 use crate::cluster::{CallFailure, Cluster};
-use crate::intake::{find_requests, read_request};
+use crate::intake::find_requests;
 
 /// How long to wait for another jurisdiction. The request can be shown without it.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(3);

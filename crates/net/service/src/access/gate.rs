@@ -9,11 +9,11 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
+use bailiwick_daemon::access::{Access, AccessLog};
 use bailiwick_types::{Identity, Jurisdiction};
 use futures::future::BoxFuture;
 
 use super::rule::{AccessRole, Condition, Rule, Table};
-use super::{Access, AccessLog};
 use crate::http::Problem;
 
 /// The path at which a console asks for the roles of the person who has signed in.

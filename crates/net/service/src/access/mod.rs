@@ -14,6 +14,5 @@ pub mod table;
 #[cfg(test)]
 mod tests;
 
-pub use bailiwick_daemon::access::*;
 pub use gate::{ROLES_PATH, Service, forbidden, guard};
 pub use rule::{AccessRole, Condition, Rule, Table};

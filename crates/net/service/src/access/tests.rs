@@ -6,6 +6,7 @@ use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
 use axum::routing::get;
+use bailiwick_daemon::access::{ACCESS_LOG, AccessLog};
 use bailiwick_types::{Identity, Jurisdiction, PeerRole};
 use tower::ServiceExt as _;
 

@@ -1,11 +1,7 @@
-//! The vault's configuration, and the parts that all configurations share. The vault's settings are
-//! here so that tools can write them without building the vault.
+//! The vault's configuration. It is here so that tools can write it without building the vault.
 
 mod backup;
 pub mod vault;
-
-pub use bailiwick_client::normalise::Unserved;
-pub use bailiwick_daemon::config::*;
 
 pub use backup::{BackupSection, BucketSection};
 pub use vault::{

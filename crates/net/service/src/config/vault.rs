@@ -291,8 +291,6 @@ pub fn default_cache_mib() -> u16 {
     64
 }
 
-pub use crate::config::NOTE_KEY;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,8 +1,8 @@
-//! The error type of the command line, and the conversion of the client library's errors into it.
+//! Converts the client library's errors into the error type of the command line.
 
 pub mod calls;
 
-pub use bailiwick_daemon::failure::*;
+use bailiwick_daemon::failure::Failure;
 
 /// An error that can be converted into a failure with a remedy for the user.
 pub trait ToFailure {

@@ -9,6 +9,7 @@ use axum::extract::{Request, State};
 use axum::http::StatusCode;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
+use bailiwick_daemon::http::local::{ConsoleSection, PERSON, person_from_headers, serve_socket};
 use bailiwick_daemon::http::wait_for_max_age_or_stop;
 use bailiwick_types::{Identity, Name, PeerRole};
 use tokio::task::JoinHandle;
@@ -17,8 +18,6 @@ use tokio_util::sync::CancellationToken;
 use super::body::discard_body;
 use super::problem::refuse;
 use super::server::serve_router;
-
-pub use bailiwick_daemon::http::local::*;
 
 /// The identity that handlers see for a console's calls. The person's id is added from each call's
 /// header.
@@ -81,6 +80,7 @@ mod tests {
 
     use axum::Extension;
     use axum::routing::get;
+    use bailiwick_daemon::http::local::address;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixStream;
 

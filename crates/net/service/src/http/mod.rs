@@ -19,7 +19,6 @@ mod switch;
 
 pub use crate::access::Service;
 pub use api_error::{ApiError, ApiErrorBody};
-pub use bailiwick_daemon::http::{Denial, Listener, accept_connections};
 pub use loopback::serve_own_user;
 pub use problem::{Problem, refuse};
 pub use route::{Call, Route, document, get, post, router};

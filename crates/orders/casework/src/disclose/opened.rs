@@ -299,7 +299,7 @@ mod tests {
             (&header("01:00:00"), "12:00:00", None),
         ] {
             let mut times = StorageTimes::default();
-            times.insert(shown, at(now));
+            times.insert(shown, at(now), &[]);
             let line = lines(&disclosed_with_storage(&opening, &times)).expect("JSON");
             let saved: AnswerRecord = serde_json::from_str(&line).expect("a record");
             assert_eq!(

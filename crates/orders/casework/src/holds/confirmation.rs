@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 
 use bailiwick_answer::Language;
-use bailiwick_client::holdings::Holdings;
 use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::{Category, Timestamp};
 

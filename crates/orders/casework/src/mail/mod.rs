@@ -22,7 +22,6 @@ use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub use bailiwick_order_files::superseded;
 use changes::ChangeStatement;
 use messages::{Conversation, Filing, FilingResult, NewComment};
 use note::MailNote;

@@ -8,13 +8,12 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_client::holdings::Holdings;
 use bailiwick_policy::Policy;
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::account::number_or_address;
 
 use crate::standing::{Cause, Finding, Whereabouts, standing};
-
-pub use bailiwick_client::holdings::Holdings;
 
 /// The part of an order that is to be entered. It has no `Debug`, because it names people.
 #[derive(Clone, Default)]

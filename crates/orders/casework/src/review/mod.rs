@@ -8,5 +8,3 @@ pub mod history;
 pub mod queue;
 mod search_places;
 pub mod views;
-
-pub use bailiwick_service::review::{links, objection};

@@ -4,7 +4,7 @@ use bailiwick_client::CallFailure;
 use bailiwick_client::intake::SealOrderError;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::ToFailure;
-use bailiwick_types::{Jurisdiction, RejectionCode, RequestId};
+use bailiwick_types::{RejectionCode, RequestId};
 
 use super::warning::Warning;
 

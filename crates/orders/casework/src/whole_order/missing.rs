@@ -6,22 +6,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
-use bailiwick_client::intake::scope_line;
 use bailiwick_client::{Cluster, now};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_policy::{Order, Policy};
+use bailiwick_policy::Policy;
+use bailiwick_policy::origin::Origin;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{named, number_or_address};
-use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym};
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
 use crate::custody::{add_last_addresses, own_keys, remove_replaced};
 use crate::entry::whole_window;
-use crate::last_address::Origin;
 use crate::profile::{Profile, policies, pseudonym_key};
 use crate::standing::{Cause, PartStanding, Whereabouts, standing};
 
@@ -147,11 +146,6 @@ pub async fn find_whereabouts(
     }
 
     Ok(whereabouts)
-}
-
-fn any_time(kinds: Vec<Category>) -> ScopeLine {
-    let blank = SubjectPseudonym([0; 16]);
-    scope_line(blank, kinds, Timestamp(0), Timestamp(u64::MAX))
 }
 
 /// Returns each spelling of the accounts that an order names.

@@ -14,26 +14,28 @@ pub mod openapi;
 pub mod operator;
 pub mod service;
 
-use bailiwick_commands::authority::AuthorityVerb;
-use bailiwick_commands::disclose::DiscloseVerb;
+use bailiwick_commands::authority::{self, AuthorityVerb};
+use bailiwick_commands::disclose::{self, DiscloseVerb};
 use bailiwick_commands::dispute::{self, DisputeVerb};
-use bailiwick_commands::erase::EraseVerb;
-use bailiwick_commands::hold::HoldVerb;
-use bailiwick_commands::key::KeyVerb;
-use bailiwick_commands::log::LogVerb;
+use bailiwick_commands::erase::{self, EraseVerb};
+use bailiwick_commands::hold::{self, HoldVerb};
+use bailiwick_commands::key::{self, KeyVerb};
+use bailiwick_commands::log::{self, LogVerb};
 use bailiwick_commands::node::{self, NodeVerb};
-use bailiwick_commands::order::OrderVerb;
+use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::order::{self, OrderVerb};
 use bailiwick_commands::org::{self, OrgOptions};
-use bailiwick_commands::panel::PanelVerb;
-use bailiwick_commands::policy::PolicyFileVerb;
-use bailiwick_commands::receipt::ReceiptVerb;
-use bailiwick_commands::record::RecordVerb;
-use bailiwick_commands::report::ReportVerb;
-use bailiwick_commands::request::RequestVerb;
+use bailiwick_commands::panel::{self, PanelVerb};
+use bailiwick_commands::policy::{self, PolicyFileVerb};
+use bailiwick_commands::receipt::{self, ReceiptVerb};
+use bailiwick_commands::record::{self, RecordVerb};
+use bailiwick_commands::report::{self, ReportVerb};
+use bailiwick_commands::request::{self, RequestVerb};
 use bailiwick_commands::retraction::{self, RetractionVerb};
-use bailiwick_commands::review::ReviewVerb;
-use bailiwick_commands::roster::RosterVerb;
+use bailiwick_commands::review::{self, ReviewVerb};
+use bailiwick_commands::roster::{self, RosterVerb};
 use bailiwick_commands::serving::ServiceOptions;
+use bailiwick_commands::status;
 use bailiwick_daemon::failure::{EXIT_CODES, Failure};
 use bailiwick_devcluster::demo::liar::LiarOptions;
 use bailiwick_devcluster::demo::{self, DemoOptions};
@@ -46,18 +48,6 @@ use config::ConfigVerb;
 use console::ConsoleOptions;
 use openapi::HttpService;
 use operator::OperatorVerb;
-
-pub use bailiwick_commands::options::GlobalOptions;
-pub use bailiwick_commands::{
-    authority, confirmation, disclose, erase, hold, key, log, order, panel, policy, proposals,
-    receipt, record, report, request, review, roster, status,
-};
-
-/// Re-exports the types that letters and answers to authorities have in common.
-pub mod correspondence {
-    pub use bailiwick_casework::correspondence::*;
-    pub use bailiwick_import::account_list;
-}
 
 /// Keeps phone numbers and IP addresses encrypted, by jurisdiction, and discloses them only for a
 /// logged request that both committees have approved.
@@ -264,9 +254,9 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_commands::review::ReviewVerb;
     use clap::CommandFactory;
 
-    use super::review::ReviewVerb;
     use super::*;
 
     #[test]

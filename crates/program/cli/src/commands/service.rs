@@ -1,6 +1,6 @@
 //! `bailiwick vault|approver|edge|desk|witness`: runs a service until it is told to stop.
 
-use bailiwick_commands::serving::{load, run};
+use bailiwick_commands::serving::{ServiceOptions, load, run};
 use bailiwick_daemon::data_folder::keeping_owner;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_desk::DeskConfig;
@@ -9,8 +9,6 @@ use bailiwick_service::config::VaultConfig;
 use bailiwick_types::Role;
 use bailiwick_vault::VaultOptions;
 use bailiwick_witness::WitnessConfig;
-
-pub use bailiwick_commands::serving::{ServiceOptions, check_exit};
 
 /// Runs a vault node.
 ///

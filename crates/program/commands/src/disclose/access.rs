@@ -9,11 +9,10 @@ use bailiwick_client::compat::{FreezeState, read_freeze};
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::RequestState;
-
-use crate::output;
 
 /// Refuses the answer to a request that was recalled, or whose jurisdiction is frozen.
 ///
@@ -65,7 +64,7 @@ async fn check_not_frozen(
         FreezeState::NotFrozen => Ok(()),
         // Withholding every answer until the upgrade ends would make orders miss their deadlines.
         FreezeState::LeaderTooOld => {
-            output::note(&format!(
+            terminal::note(&format!(
                 "the vault that leads {jurisdiction} is too old to report a freeze: ask an operator before you send this answer"
             ));
             Ok(())
@@ -96,7 +95,7 @@ pub(super) fn record(profile: &Profile, action: &str, view: &RequestView) -> Res
         );
     }
     if default_folder().is_none_or(|folder| AccessLog::new(folder).record(access).is_err()) {
-        output::note("this access is not recorded: name a folder as `access_log` in the profile");
+        terminal::note("this access is not recorded: name a folder as `access_log` in the profile");
     }
     Ok(())
 }

@@ -19,7 +19,7 @@ use bailiwick_casework::disclose::doubts::add_doubts;
 use bailiwick_casework::disclose::in_force::add_spans;
 use bailiwick_casework::disclose::lapse::{patience, too_late};
 use bailiwick_casework::disclose::opened::{
-    add_deletions, disclosed_with_storage, keep_only, lines,
+    DisclosedRecord, add_deletions, contradicted, disclosed_with_storage, keep_only, lines,
 };
 use bailiwick_casework::disclose::replacements::Replacements;
 use bailiwick_casework::disclose::split_numbers::join_periods;
@@ -32,7 +32,7 @@ use bailiwick_client::numbers::doubtful_endings;
 use bailiwick_daemon::config::LogSection;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::runtime::shutdown_token;
-use bailiwick_daemon::{lifecycle, telemetry};
+use bailiwick_daemon::{lifecycle, telemetry, terminal};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::request::Purpose;
@@ -51,12 +51,6 @@ use crate::options::GlobalOptions;
 use crate::output::{self, Output};
 use search::SearchOptions;
 use serve::ServeOptions;
-
-pub use bailiwick_casework::disclose::opened::{
-    Circumstances, DisclosedRecord, contradicted, disclosed,
-};
-pub use bailiwick_casework::disclose::{answer, encryption};
-pub use bailiwick_casework::profile::recipient_key;
 
 /// How long a user at a terminal has to abort before records are opened that would be printed but
 /// not saved.
@@ -210,7 +204,7 @@ async fn open(
 
     // With a package, the warning comes when that is written.
     if options.package.is_none() {
-        answer.warnings().for_each(output::note);
+        answer.warnings().for_each(terminal::note);
     }
 
     answer.expect_fresh_records();
@@ -359,7 +353,7 @@ async fn open(
     let beside = file.or(options.package.as_deref()).and_then(Path::parent);
     dispute::save(&disputes, beside.unwrap_or(Path::new("")));
     if let Some(unnamed) = answer.lacking_accounts(options.package.is_some()) {
-        output::note(&unnamed);
+        terminal::note(&unnamed);
     }
     if unopened > 0 && !(are_unreadable && options.without_unreadable) {
         return Err(unreadable::failure(unopened, are_unreadable));
@@ -373,7 +367,7 @@ async fn open(
     if acknowledges {
         // Acknowledging the delivery makes the vaults delete the approvers' shares.
         if is_only_printed(options, caller.output) {
-            output::note("keep what was printed: these records cannot be opened again");
+            terminal::note("keep what was printed: these records cannot be opened again");
         }
 
         recipient
@@ -402,13 +396,13 @@ fn is_only_printed(options: &OpenOptions, output: Output) -> bool {
 /// Warns that the records will not be saved, and pauses on a terminal so that the user can abort.
 /// It does not ask for confirmation, because scripts must be able to print records.
 async fn warn_of_printing() {
-    output::note(
+    terminal::note(
         "these records open only once, and would only be printed: --package FOLDER writes the answer for the authority, and \
          --out FILE keeps the records",
     );
     if output::is_terminal() {
         let seconds = ABORT_GRACE_PERIOD.as_secs();
-        output::note(&format!("To stop, press Ctrl-C within {seconds} seconds."));
+        terminal::note(&format!("To stop, press Ctrl-C within {seconds} seconds."));
         tokio::time::sleep(ABORT_GRACE_PERIOD).await;
     }
 }
@@ -446,15 +440,15 @@ async fn write_package(
         .write_logged(&caller.cluster, view, kept, folder)
         .await?;
     if !written.is_logged {
-        output::note(
+        terminal::note(
             "the log will not name this answer: some vault nodes are of an earlier release",
         );
     }
     if let Some(warning) = &written.warning {
-        output::note(warning);
+        terminal::note(warning);
     }
 
-    answer.warnings().for_each(output::note);
+    answer.warnings().for_each(terminal::note);
     let mut fields = vec![
         ("package", folder.display().to_string()),
         ("records", written.records.to_string()),
@@ -466,7 +460,9 @@ async fn write_package(
 
     match answer.handout().fingerprint() {
         Some(fingerprint) => fields.push(("signed with", fingerprint.to_string())),
-        None => output::note("the list of files is not signed: the profile has no `recipient_key`"),
+        None => {
+            terminal::note("the list of files is not signed: the profile has no `recipient_key`")
+        }
     }
 
     caller.output.fields(&fields);
@@ -512,18 +508,18 @@ fn report(opening: &Opening) {
         matches!(&record.plaintext, Plaintext::Ip(ip) if ip.port.is_none() && ip.address.is_ipv4())
     }).count();
     if shared > 0 {
-        output::note(&format!(
+        terminal::note(&format!(
             "IPv4 addresses without a known port: {shared}; other people may have used the same \
              address at the same time"
         ));
     }
 
     for unopened in &opening.unopened {
-        output::note(&format!("not opened: {}", unopened.error));
+        terminal::note(&format!("not opened: {}", unopened.error));
     }
 
     for (role, slot, count) in contradicted(opening) {
-        output::note(&format!(
+        terminal::note(&format!(
             "contradicted: {role} {slot} gave different values for {count} records. Its signed \
              answers are evidence: an auditor can tell whether the member or the edge lied"
         ));
@@ -531,7 +527,7 @@ fn report(opening: &Opening) {
 
     for unfit in &opening.unfit {
         let place = &unfit.signed.body.place;
-        output::note(&format!(
+        terminal::note(&format!(
             "ignored: {} {}: {}",
             place.role, place.slot, unfit.reason
         ));

@@ -20,6 +20,7 @@ use bailiwick_client::named::RequestName;
 use bailiwick_client::recipient::Recipient;
 use bailiwick_client::search::{SearchResult, search_gaps};
 use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::failure::OrFail;
@@ -30,7 +31,6 @@ use clap::Args;
 use super::access::blame_freeze;
 use crate::caller::Caller;
 use crate::lookup::read_named;
-use crate::output;
 
 /// `bailiwick disclose search`.
 #[derive(Clone, Debug, Args)]
@@ -143,26 +143,28 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     fields.push(("next", next));
     caller.output.fields(&fields);
     if has_forms {
-        output::note("a number that its country has written in two forms has a line for each form");
+        terminal::note(
+            "a number that its country has written in two forms has a line for each form",
+        );
     }
 
     let is_shared =
         |searched: &Searched| searched.kind == Category::Ip && searched.people.len() > 1;
     if found.searched.iter().any(is_shared) {
-        output::note(
+        terminal::note(
             "the search lists every user of an address. `bailiwick order enter` compares their logins with the order's \
              port and time",
         );
     }
 
     if result.has_more {
-        output::note(
+        terminal::note(
             "more people may have used it: there are more records than the vaults show of one address at one time",
         );
     }
 
     if !result.is_whole {
-        output::note(
+        terminal::note(
             "more people may have used it: some sessions could not be searched. Run it again when more members have \
              released, with another file for --out",
         );

@@ -11,6 +11,7 @@ use bailiwick_casework::mail::UnreadMail;
 use bailiwick_casework::profile::Profile;
 use bailiwick_casework::standing::Obstacle;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::http::ApiErrorBody;
 use bailiwick_transport::http::{HttpConnection, read_body};
@@ -18,7 +19,7 @@ use bailiwick_transport::{ExpectedPeer, TlsIdentity};
 use bailiwick_types::{Digest, PeerRole};
 use serde::de::DeserializeOwned;
 
-use crate::{connect, output};
+use crate::connect;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 const REPLY_BYTES: usize = 64 << 10;
@@ -70,7 +71,7 @@ pub(crate) async fn has_unread_mail(
     match reply.context("it does not answer").and_then(|reply| reply) {
         Ok(reply) => Ok(reply.has_unread_mail),
         Err(error) => {
-            output::note(&format!(
+            terminal::note(&format!(
                 "warning: could not ask the desk at {url} about unread mail: {error:#}. Look in the \
                  mailbox for a correction or a withdrawal before you send an answer"
             ));

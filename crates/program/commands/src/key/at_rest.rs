@@ -8,7 +8,7 @@ use bailiwick_client::now;
 use bailiwick_daemon::data_folder::keeping_owner;
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::failure::{Failure, WithRemedy, chain};
-use bailiwick_daemon::files;
+use bailiwick_daemon::{files, terminal};
 use bailiwick_keyholder::config::ApproverConfig;
 use bailiwick_keyholder::wrapping::keys_at_rest::{self, KeyAudit, KeyState, PeriodKeyStatus};
 use bailiwick_keyholder::wrapping::{
@@ -108,14 +108,14 @@ pub(super) fn audit(data: &Path, output: Output) -> Result<(), Failure> {
         |of: fn(&PeriodKeyStatus) -> bool| audit.periods.iter().filter(|rest| of(rest)).count();
     let plain = count(|rest| rest.state == KeyState::Plain);
     if plain > 0 {
-        output::note(&format!(
+        terminal::note(&format!(
             "{plain} private keys are stored unencrypted: anyone who copies this folder has \
              them. Encrypt them with `key wrap`"
         ));
     }
 
     if change::is_unfinished(data).is_ok_and(|is_unfinished| is_unfinished) {
-        output::note(&format!(
+        terminal::note(&format!(
             "Some keys may still be under an earlier master key: {FINISH_CHANGE}"
         ));
     }
@@ -172,7 +172,7 @@ fn show(audit: &KeyAudit, output: Output) {
 
     for draft in &audit.drafts {
         let path = draft.display();
-        output::note(&format!(
+        terminal::note(&format!(
             "{path}: keys for a certificate that is still a draft"
         ));
     }
@@ -226,7 +226,7 @@ fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
     }
 
     for file in &plain {
-        output::note(&format!("{}: not encrypted", file.path.display()));
+        terminal::note(&format!("{}: not encrypted", file.path.display()));
     }
 
     let consequences = if is_change {
@@ -240,7 +240,7 @@ fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
         return Ok(());
     }
 
-    output::note(&consequences);
+    terminal::note(&consequences);
     if !options.yes && !output::confirm("Wrap these keys?")? {
         output.say("Nothing was wrapped.");
         return Ok(());

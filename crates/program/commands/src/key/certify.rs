@@ -9,6 +9,7 @@ use bailiwick_casework::profile::Profile;
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::operator::Operator;
 use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::certificate::{CertificateBody, TrustedCommittee};
 use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
 use bailiwick_envelope::schedule::{self, Retention};
@@ -99,11 +100,11 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
     ensure_terms_stated(caller, jurisdiction).await?;
     let wait = Duration::from_secs(options.wait_seconds);
     let operator = caller.operator();
-    let id = certify(&operator, &plan, wait, |line| output::note(&line)).await?;
+    let id = certify(&operator, &plan, wait, |line| terminal::note(&line)).await?;
     if keeps_numbers {
         let time = from.max(bailiwick_client::now())..plan.not_after;
         let trust = caller.profile.trust_of(jurisdiction)?;
-        lasting::cover(&operator, &trust, time, wait, |line| output::note(&line)).await?;
+        lasting::cover(&operator, &trust, time, wait, |line| terminal::note(&line)).await?;
     }
 
     caller.output.fields(&[
@@ -124,7 +125,7 @@ async fn note_lost_keys(caller: &Caller, jurisdiction: Jurisdiction) {
     let health = assess_one(&caller.cluster, jurisdiction, trust.as_ref()).await;
     for member in health.iter().flat_map(|health| &health.members) {
         if member.state == MemberState::LacksKeys {
-            output::note(&format!(
+            terminal::note(&format!(
                 "The new keys are only for records that are stored from now on. {} still cannot open \
                  older records from its disk, and `bailiwick status` says how to repair that.",
                 member.name

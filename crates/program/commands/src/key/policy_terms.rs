@@ -9,12 +9,12 @@
 use bailiwick_api::register::RegisterPage;
 use bailiwick_client::register;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::proposal::PolicyStatement;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
 
 use crate::caller::Caller;
-use crate::output;
 
 /// Refuses to request a jurisdiction's first keys while the vaults lack its policy terms. If the
 /// jurisdiction already has keys, only warns, because without new keys it would soon stop accepting
@@ -52,7 +52,7 @@ pub(super) async fn ensure_terms_stated(
         return Err(Failure::refused(what, why, remedy));
     }
 
-    output::note(&format!(
+    terminal::note(&format!(
         "{jurisdiction}: {why}. They take effect with the policy's next version, which two people must \
          agree to: `bailiwick policy propose`"
     ));

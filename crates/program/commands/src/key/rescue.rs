@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::failure::Failure;
-use bailiwick_daemon::files;
+use bailiwick_daemon::{files, terminal};
 use bailiwick_keyholder::wrapping::MasterSource;
 use bailiwick_keyholder::wrapping::change;
 use bailiwick_keyholder::wrapping::rescue::{REPLY_FILE, REQUEST_LIFETIME, RescueRequest};
@@ -17,7 +17,7 @@ use clap::Args;
 
 use super::at_rest::{FINISH_CHANGE, load_approver, sync_secret_file};
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
-use crate::output::{self, Output};
+use crate::output::Output;
 
 const WHAT: &str = "the keys were not rescued";
 const KEEP_RUNNING: &str = "do not stop the approver; fix the cause, and run the command again";
@@ -75,13 +75,13 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
     let id = bailiwick_random::number();
     ask(&RescueRequest { id, wrapping }, &path, &config.data)?;
     output.fields(&[("approver", config.name.to_string()), ("wrapping", key)]);
-    output::note(
+    terminal::note(
         "Restart the approver only once `bailiwick status` no longer names it. If its disk lacks \
          keys, keep it running and replace it.",
     );
 
     if change::is_unfinished(&config.data).is_ok_and(|is_unfinished| is_unfinished) {
-        output::note(&format!("When convenient, {FINISH_CHANGE}."));
+        terminal::note(&format!("When convenient, {FINISH_CHANGE}."));
     }
 
     Ok(())

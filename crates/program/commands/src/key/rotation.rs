@@ -14,6 +14,7 @@ use bailiwick_client::TrustFile;
 use bailiwick_client::operator::Operator;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_daemon::reporting::REPORT_PERIOD;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::certificate::Period;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_service::failure::OrFail;
@@ -28,7 +29,6 @@ use super::reserves::{Renewal, find_draft};
 use super::sealing_keys::{RetentionMismatch, SealingKeys};
 use super::{DAY, lasting};
 use crate::caller::Caller;
-use crate::output;
 
 /// The maximum number of jurisdictions whose keys are rotated concurrently.
 const MAX_CONCURRENT_ROTATIONS: usize = 32;
@@ -269,7 +269,7 @@ async fn rotate_lasting(
     let mut renewal = Renewal::new(&operator, trust, wait);
     let mut from = now;
     while let Some((call, _)) = lasting::next_call(&operator, trust, from..enough).await? {
-        output::note(&lasting::announcement(&call));
+        terminal::note(&lasting::announcement(&call));
         from = Box::pin(renewal.obtain(&call, call.not_before..enough)).await?;
     }
 
@@ -341,7 +341,7 @@ async fn rotate_ordinary(
         return row(Some(keys_until), said, true);
     }
 
-    let tell = |line: String| output::note(&line);
+    let tell = |line: String| terminal::note(&line);
     if lacks_reviewer.is_some() {
         tell(format!(
             "{jurisdiction}: the keys from {until} on were certified without a reviewer of the trust file; they are being replaced"

@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use bailiwick_api::moment::Moment;
 use bailiwick_daemon::access::{AccessEntry, AccessLog};
 use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::terminal;
 use bailiwick_types::{Digest, Timestamp};
 use clap::Args;
 
-use crate::output::{self, Output, counted, printable};
+use crate::output::{Output, counted, printable};
 
 /// `bailiwick log access`.
 #[derive(Clone, Debug, Args)]
@@ -84,11 +85,11 @@ pub(super) fn run(options: &AccessOptions, output: Output) -> Result<(), Failure
     }
 
     if report.lacks_start {
-        output::note("the log continues from earlier files that are not in this folder");
+        terminal::note("the log continues from earlier files that are not in this folder");
     }
 
     let entries = counted(report.entries, "entry", "entries");
-    output::note(&format!(
+    terminal::note(&format!(
         "the chain of {entries} is unbroken, and ends with {last}"
     ));
     Ok(())

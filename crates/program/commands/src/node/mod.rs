@@ -1,5 +1,5 @@
 //! `bailiwick node`: the commands that each host and each person runs. They work on that
-//! machine's own folder, which `bailiwick_service::joined` describes, and need no cluster.
+//! machine's own folder, which `bailiwick_daemon::joined` describes, and need no cluster.
 
 mod consent;
 mod console;

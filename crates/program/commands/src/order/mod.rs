@@ -23,7 +23,7 @@ use bailiwick_casework::entry::{
     Entered, Entry, accounts_without_search, read_package, sign_order, validate_order,
 };
 use bailiwick_casework::keys::RecipientCard;
-use bailiwick_casework::order_file::{attachment, read_order, read_text};
+use bailiwick_casework::order_file::{attachment, load, order_failure, read_order, read_text};
 use bailiwick_casework::order_summary;
 use bailiwick_casework::plan::{Demand, Lookups, Options, Plan, Warning, plan};
 use bailiwick_casework::profile::{Profile, policies_for, pseudonym_key};
@@ -34,7 +34,7 @@ use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::files::read_signing_key;
-use bailiwick_daemon::runtime;
+use bailiwick_daemon::{runtime, terminal};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Recipient;
@@ -50,13 +50,11 @@ use serde_json::Value;
 use crate::caller::Caller;
 use crate::display::show_entered;
 use crate::options::{GlobalOptions, instant};
-use crate::output::{self, Output, counted};
+use crate::output::{Output, counted};
 use read::ReadOptions;
 use received::{ConvertOptions, Readable, TemplateOptions};
 use submission::{enter_once, submit_request};
 use verify::VerifyOptions;
-
-pub use bailiwick_casework::order_file::{load, order_failure};
 
 /// `bailiwick order`.
 #[derive(Debug, Subcommand)]
@@ -278,7 +276,7 @@ fn import(
     let summary = order_summary(&order, signed);
     output.document(&summary, || describe(&summary));
     if let Some(until) = order.gag_until {
-        output::note(&format!(
+        terminal::note(&format!(
             "the order is secret until {until}: nobody may tell the subject before then"
         ));
     }
@@ -377,7 +375,7 @@ async fn warn_of_others(caller: &Caller, view: &RequestView) {
     for other in others.into_iter().flat_map(|list| list.requests) {
         if other.state.is_open() || other.state == RequestState::Disclosed {
             let id = &other.id.to_string()[..8];
-            output::note(&format!(
+            terminal::note(&format!(
                 "request {id} has the same file number, and is not answered yet. If it was entered for \
                  a mistyped order, end it: bailiwick request recall {id} --reason TEXT. `bailiwick order correct` \
                  does both steps at once"
@@ -426,7 +424,7 @@ pub(crate) async fn served(caller: &Caller) -> Result<Vec<Jurisdiction>, Failure
 
 fn print_warnings(plan: &Plan) {
     for warning in &plan.warnings {
-        output::note(&match warning {
+        terminal::note(&match warning {
             Warning::NoRecords(account) => format!(
                 "no such records were found for the account {account}: compare its spelling with the original"
             ),
@@ -472,7 +470,7 @@ pub(super) async fn prepare(
 
             for fit in totals.fits.iter().filter(|fit| fit.rivals > 0) {
                 let finding = bailiwick_daemon::review::links::LinkFinding::Rivals(fit.rivals);
-                bailiwick_daemon::terminal::note(&format!(
+                terminal::note(&format!(
                     "{}: {finding}. They are left out unless --person names them",
                     fit.target
                 ));

@@ -12,6 +12,7 @@ use bailiwick_api::edge::CheckReply;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
 use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::terminal;
 use bailiwick_import::columns::Mapping;
 use bailiwick_import::dry_run::{Checked, check, check_endings};
 use bailiwick_import::edge_sink::EdgeSink;
@@ -32,11 +33,6 @@ use serde::Serialize;
 use crate::connect::edge;
 use crate::output::{self, Output};
 use selection::{Selection, Start};
-
-pub use bailiwick_import::{
-    columns, dry_run, fault, identity, journal, refused, rounded, source, survey, table, text,
-    times, transfer, values, zone,
-};
 
 /// The description of the file formats in `bailiwick record import --help`.
 pub(super) const IMPORT_HELP: &str = "\
@@ -170,7 +166,7 @@ pub(super) async fn run(
     let survey = survey(file, &reading, &options.times)?;
 
     for said in reading.mapping.without_effect() {
-        output::note(&format!(
+        terminal::note(&format!(
             "--map {said} has no effect: no column of the file has this heading"
         ));
     }
@@ -187,7 +183,7 @@ pub(super) async fn run(
         .with_line_ids(options.line_ids);
 
     for warning in warnings(options, &survey, &reading, &journal) {
-        output::note(&warning);
+        terminal::note(&warning);
     }
 
     if !options.endings {
@@ -214,7 +210,7 @@ pub(super) async fn run(
         let checked = salt::check(file, survey.digest, &options.reading());
         match checked.and_then(|()| salt::check_numbers(file, survey.digest, &concealed)) {
             Err(failure) if options.dry_run => {
-                output::note(&format!(
+                terminal::note(&format!(
                     "an import would refuse this file: {}",
                     failure.why
                 ));
@@ -223,7 +219,7 @@ pub(super) async fn run(
         }
 
         if concealed == [Category::Ip] && salt::has_changed(file, survey.digest) {
-            output::note(&format!(
+            terminal::note(&format!(
                 "{} has changed since an earlier import. Concealed addresses that both versions have are stored \
                  twice, unless their rows have an id",
                 file.display()
@@ -236,7 +232,7 @@ pub(super) async fn run(
             _ => "phone numbers and IP addresses",
         };
 
-        output::note(&format!(
+        terminal::note(&format!(
             "the edge conceals {values}, so it recognises them only by their places in this file. If you \
              rename the file or delete {}.salt, the next import stores them again",
             file.display()
@@ -245,7 +241,7 @@ pub(super) async fn run(
 
     if options.dry_run {
         let mut checked = if options.endings {
-            output::note(
+            terminal::note(
                 "a dry run does not check that the accounts have a number, or the daily budget",
             );
             check_endings(&edge, &mut source).await?
@@ -255,7 +251,7 @@ pub(super) async fn run(
         checked.dates.extend(survey.times.shown());
         output.document(&checked, || check_text(&checked));
         if survey.without_number > 0 {
-            output::note(&format!(
+            terminal::note(&format!(
                 "{} of {} rows have no number, and would end their account's number",
                 survey.without_number, survey.rows
             ));
@@ -282,7 +278,7 @@ pub(super) async fn run(
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
     note_changed(&refused);
     for shown in survey.times.shown() {
-        output::note(&format!("{shown}; --dates can say otherwise"));
+        terminal::note(&format!("{shown}; --dates can say otherwise"));
     }
 
     let start = Start::save(&described, &survey, &mut journal).map_err(disk)?;
@@ -318,7 +314,7 @@ pub(super) async fn run(
     if let Some(selection) = &selection
         && !output.is_json()
     {
-        output::note(&selection.advice());
+        terminal::note(&selection.advice());
     }
 
     note_fallback(summary.fallback, "went");
@@ -413,7 +409,7 @@ fn note_unsearchable(survey: &Survey, edge: &CheckReply) {
     ] {
         if is_in_file && !places.is_empty() {
             let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
-            output::note(&format!(
+            terminal::note(&format!(
                 "searches for {kind} are off in {}. No search will ever find those that are stored there now, \
                  even if you import them again. If orders may name {kind}, turn searches on first",
                 places.join(", ")
@@ -425,7 +421,7 @@ fn note_unsearchable(survey: &Survey, edge: &CheckReply) {
 /// Tells the user how many records have no country that the cluster serves.
 fn note_fallback(records: u64, go: &str) {
     if records > 0 {
-        output::note(&format!(
+        terminal::note(&format!(
             "{records} of the records {go} to the edge's fallback jurisdiction, because no residence or phone \
              number places them"
         ));
@@ -449,7 +445,7 @@ fn nothing_sent(failure: Failure) -> Failure {
 fn note_changed(refused: &RefusedRows) {
     for path in refused.changed() {
         let path = path.display();
-        output::note(&format!(
+        terminal::note(&format!(
             "{path} has your corrections from an earlier import, and is kept. Import it too, or \
              delete it"
         ));
@@ -679,7 +675,7 @@ impl Progress {
             self.told = Instant::now();
             let seconds = self.begun.elapsed().as_secs_f64();
             let rate = (summary.answered() as f64 / seconds) as u64;
-            output::note(&format!(
+            terminal::note(&format!(
                 "{} rows done, {rate} per second",
                 summary.answered()
             ));

@@ -12,8 +12,9 @@ use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_client::case_hash::logged_case;
 use bailiwick_client::intake::Intake;
 use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
-use bailiwick_daemon::runtime;
+use bailiwick_daemon::{runtime, terminal};
 use bailiwick_envelope::letter_case::all_spellings;
+use bailiwick_import::edge_sink::EdgeSink;
 use bailiwick_import::transfer::Sink;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::pseudonym;
@@ -23,10 +24,8 @@ use serde::Serialize;
 
 use crate::connect::{cluster, edge};
 use crate::options::{GlobalOptions, instant};
-use crate::output::{self, Output};
+use crate::output::Output;
 use import::{IMPORT_HELP, ImportOptions};
-
-pub use bailiwick_import::edge_sink::EdgeSink;
 
 /// `bailiwick record`.
 #[derive(Debug, Subcommand)]
@@ -320,13 +319,13 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             ));
         }
 
-        output::note(&note);
+        terminal::note(&note);
     }
 
     // The list includes phone numbers, which a loss at any time can affect.
     let inquiry = Inquiry::of_lookup(&[]);
     if inquiry.is_doubtful(&cluster, jurisdiction).await {
-        output::note(&format!(
+        terminal::note(&format!(
             "the list may be incomplete: {jurisdiction} may have lost records; see `bailiwick status`"
         ));
     }
@@ -334,12 +333,12 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
     let cuts_start = !from.0.is_multiple_of(DAY_MINUTES);
     let cuts_end = options.to.is_some() && !(to.0 + 1).is_multiple_of(DAY_MINUTES);
     if cuts_start || cuts_end {
-        output::note(
+        terminal::note(
             "the list covers whole days (UTC), so it may have records from before --from or after --to",
         );
     }
     if more {
-        output::note(
+        terminal::note(
             "there are more records: raise --limit, or narrow the time window with --from and --to",
         );
     }

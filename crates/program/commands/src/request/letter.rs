@@ -21,6 +21,7 @@ use bailiwick_casework::standing::Obstacle;
 use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
@@ -33,7 +34,6 @@ use crate::caller::Caller;
 use crate::lookup::read_named;
 use crate::options::instant;
 use crate::order::found::load_compared;
-use crate::output;
 
 /// `bailiwick request letter`.
 #[derive(Clone, Debug, Default, Args)]
@@ -160,13 +160,13 @@ async fn write(
 
     let statement = said.map_err(|obstacle| denial::explain(obstacle, view))?;
     if let Some(place) = facts.unanswered_place() {
-        output::note(&format!(
+        terminal::note(&format!(
             "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
         ));
     }
 
     for warning in warnings {
-        output::note(warning);
+        terminal::note(warning);
     }
 
     Ok(statement.into_letter().text)
@@ -258,7 +258,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     let bytes = if is_pdf {
         let printed = pdf::print_letter(&text);
         if let Some(warning) = pdf::warning(&printed.escaped) {
-            output::note(&warning);
+            terminal::note(&warning);
         }
         printed.bytes
     } else {

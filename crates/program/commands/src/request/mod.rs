@@ -42,7 +42,6 @@ use state::StateOptions;
 pub use crate::display;
 pub use crate::lookup::{locate, read, read_named};
 pub use crate::options::instant;
-pub use bailiwick_casework::profile::pseudonym_key;
 
 /// `bailiwick request`.
 #[derive(Debug, Subcommand)]

@@ -15,6 +15,7 @@ use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::OrderDocument;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -283,7 +284,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         show_entered(caller, &custodies, asked, &view).await;
 
         if is_doubtful && as_written && view.selection.count == 0 {
-            bailiwick_daemon::terminal::note(
+            terminal::note(
                 "the subject looks like a phone number, but was entered as an account id. Before you \
                  answer that there is no data, find the account that has this number",
             );

@@ -6,13 +6,13 @@ use bailiwick_client::CallFailure;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, RejectionCode};
 
 use crate::caller::Caller;
-use crate::output::note;
 
 const INCOMPLETE: &str =
     "the statement is logged, but may not have reached every part of the order";

@@ -11,6 +11,7 @@ use bailiwick_casework::plan::{Action, Demand, Lookups};
 use bailiwick_casework::profile::{Profile, policies};
 use bailiwick_casework::search::{DAYS, search_places};
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_types::Jurisdiction;
 use clap::Args;
@@ -20,7 +21,6 @@ use crate::display::details;
 use crate::order::found::repeat_options;
 use crate::order::submission::enter_once;
 use crate::order::{EnterOptions, plan_with, prepare_search, served};
-use crate::output;
 
 /// `bailiwick request search`.
 #[derive(Clone, Debug, Args)]
@@ -139,7 +139,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     }
 
     if options.jurisdictions.is_empty() {
-        output::note(&format!(
+        terminal::note(&format!(
             "the search was entered in every jurisdiction that allows it for the order's state: {}",
             list(&codes)
         ));

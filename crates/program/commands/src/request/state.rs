@@ -8,6 +8,7 @@ use bailiwick_casework::order_file::signed_part;
 use bailiwick_client::case::Speaker;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::emergency::{called_contact, paper_validation};
@@ -100,7 +101,7 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
     check_notice(&view, &what, bailiwick_client::now())?;
     output::note_fields(&summary(&view));
     if what == Stated::NoticeSettled && is_unread(&view) {
-        output::note(
+        terminal::note(
             "no member has read the order yet, so the log does not show whether it is secret: \
              check the order before you sign",
         );

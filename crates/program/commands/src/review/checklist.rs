@@ -20,8 +20,6 @@ use bailiwick_policy::checklist::{
 };
 use bailiwick_types::RequestId;
 
-pub use bailiwick_policy::checklist::QUESTIONS;
-
 /// A file next to the reviewer's profile that saves the answers for one request until the decision
 /// is signed. Only the reviewer can read it, and it can be passed to `--checklist` unchanged.
 #[derive(Clone, Debug)]
@@ -280,6 +278,7 @@ fn ask_until(
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_policy::checklist::QUESTIONS;
     use std::os::unix::fs::PermissionsExt;
 
     use bailiwick_envelope::approval::RefusalCode;

@@ -11,6 +11,7 @@ use bailiwick_casework::review::queue::{
 };
 use bailiwick_client::queue::{Queue, QueueAsk, review_queue};
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
 use bailiwick_release_checks::trust::TrustFile;
@@ -20,7 +21,7 @@ use clap::Args;
 
 use crate::caller::Caller;
 use crate::display::time_left;
-use crate::output::{self, Output};
+use crate::output::Output;
 
 /// `bailiwick review queue`.
 #[derive(Clone, Debug, Args)]
@@ -96,7 +97,7 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
     }
 
     for (jurisdiction, error) in &queue.missing {
-        output::note(&format!("{jurisdiction} is missing: {error}"));
+        terminal::note(&format!("{jurisdiction} is missing: {error}"));
     }
 
     let mut policies = BTreeMap::new();
@@ -155,7 +156,7 @@ fn print(queue: Queue, output: Output) {
 
     let now = bailiwick_client::now();
     if let Some(first) = shown.requests.first() {
-        output::note(&describe_next_step(first, now));
+        terminal::note(&describe_next_step(first, now));
     }
 
     output.list(

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{JurisdictionTrust, rosters};
 use bailiwick_daemon::failure::Failure;
-use bailiwick_daemon::runtime;
+use bailiwick_daemon::{runtime, terminal};
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::departed_members::standing;
 use bailiwick_envelope::offer::LoggedUpdate;
@@ -23,7 +23,7 @@ use serde::Serialize;
 use crate::caller::Caller;
 use crate::confirmation::ConfirmOptions;
 use crate::options::GlobalOptions;
-use crate::output::{self, yes_or_no};
+use crate::output::yes_or_no;
 use crate::trust_check::departures_elsewhere;
 use succession::ProposeRoster;
 
@@ -169,10 +169,10 @@ async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
     );
 
     if let Some(others) = departures_elsewhere(&trust_file, jurisdiction) {
-        output::note(&others);
+        terminal::note(&others);
     }
     if exposed {
-        output::note(EXPOSED_KEYS);
+        terminal::note(EXPOSED_KEYS);
     }
 
     Ok(())

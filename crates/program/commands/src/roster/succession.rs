@@ -11,7 +11,7 @@ use bailiwick_client::certificates::read_certificates;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile, now, rosters};
 use bailiwick_daemon::data_folder::keeping_owner;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
-use bailiwick_daemon::revocations;
+use bailiwick_daemon::{revocations, terminal};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::offer::{KeyOffer, ProposedUpdate};
@@ -29,7 +29,7 @@ use super::{EXPOSED_KEYS, describe_committee};
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::connect::DEADLINE;
-use crate::output::{self, Output};
+use crate::output::Output;
 use crate::setup::seat;
 use crate::trust_check::departures_elsewhere;
 
@@ -284,7 +284,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
 
     show(&shown, caller.output);
     if let Some(others) = departures_elsewhere(&trust, jurisdiction) {
-        output::note(&others);
+        terminal::note(&others);
     }
 
     say_consequences(departure, exposed, options.dry_run);
@@ -350,14 +350,14 @@ fn show(proposed: &[ProposalRow], output: Output) {
 
 fn say_consequences(departure: Departure, exposed: bool, dry_run: bool) {
     let hours = ROSTER_DELAY.as_secs() / 3600;
-    output::note(&format!(
+    terminal::note(&format!(
         "Thresholds stay the same. The change needs the signatures of a quorum of each committee, \
          without this slot, and takes effect {hours} hours after `roster apply`. Requests that \
          are logged before then follow the old roster."
     ));
 
     if departure.lowers_the_threshold() {
-        output::note(
+        terminal::note(
             "Anyone who has the departed member's keys can still use them. They count towards the \
              threshold for everything that was sealed to that member, until the keys of those \
              periods are destroyed.",
@@ -365,10 +365,10 @@ fn say_consequences(departure: Departure, exposed: bool, dry_run: bool) {
     }
 
     if exposed {
-        output::note(EXPOSED_KEYS);
+        terminal::note(EXPOSED_KEYS);
     }
     if dry_run {
-        output::note("Dry run: nothing was written.");
+        terminal::note("Dry run: nothing was written.");
     }
 }
 
@@ -449,7 +449,7 @@ pub async fn apply(
         ROSTER_DELAY.as_secs() / 3600
     );
     if let Some(others) = departures_elsewhere(&trust, jurisdiction) {
-        output::note(&others);
+        terminal::note(&others);
     }
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());

@@ -14,10 +14,9 @@ use std::path::PathBuf;
 use anyhow::Context;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::disclose::serve::{self, ServeOptions};
-use bailiwick_commands::output;
 use bailiwick_console::Serves;
 use bailiwick_daemon::failure::Failure;
-use bailiwick_daemon::{CancellationToken, files};
+use bailiwick_daemon::{CancellationToken, files, terminal};
 use bailiwick_desk::DeskConfig;
 use futures::future::LocalBoxFuture;
 use serde_json::json;
@@ -133,7 +132,7 @@ pub(crate) fn write_desk(
 pub fn hand_out_answers(layout: &Layout) -> LocalBoxFuture<'_, ()> {
     Box::pin(async move {
         if let Err(failure) = serve_answers(layout).await {
-            output::note(&format!(
+            terminal::note(&format!(
                 "the clerk cannot open answers in the browser: {failure}"
             ));
         }

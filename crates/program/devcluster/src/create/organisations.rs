@@ -8,10 +8,10 @@ use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{
     Bundle, Card, EncryptionKey, Kind, Organisation, OwnFiles, Passkey, ServedJurisdiction,
 };
+use bailiwick_daemon::config::NOTE_KEY;
 use bailiwick_daemon::files::{self, read_secret, write_secret};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_release_checks::TrustFile;
-use bailiwick_service::config::vault::NOTE_KEY;
 use bailiwick_threshold::DecapsulationKey;
 use bailiwick_types::{Role, Timestamp};
 

@@ -12,6 +12,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_locks::lock;
+use bailiwick_shard::history::Fit;
 use bailiwick_storage::{
     FileEntry, FileList, PinnedStore, RecordStore, RecordStoreOptions, SnapshotReader,
 };
@@ -29,7 +30,7 @@ use crate::network::client::APPEND_STALL;
 use crate::network::wire::{refusal, refuse};
 use crate::raft::{LogId, SnapshotMeta};
 use crate::repair::member_calls::MemberCall;
-use crate::state_machine::{Fit, History};
+use crate::state_machine::History;
 use crate::storage::group_machine::{GroupMachine, run_blocking};
 
 /// The name of the store that a snapshot has replaced. The names of its segment files begin with

@@ -6,17 +6,17 @@ use std::time::Duration;
 use bailiwick_envelope::block::{
     BatchManifest, BlockPlace, RowSuffix, SealedBlock, SealedRecord, block_root,
 };
-use bailiwick_envelope::certificate::{Member, MemberSignature, kid};
+use bailiwick_envelope::certificate::{Member, MemberSignature, Period, kid};
 use bailiwick_envelope::details::AccountPadding;
 use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
-use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::offer::{CommitteePlan, KeyOffer, PlannedMember};
 use bailiwick_envelope::rank::Rank;
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, SigningKey, sha256};
 use bailiwick_shard::{
-    CONTENT_BYTES, CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan,
-    ListedBlock, Outcome, PlannedMember, PlannedPeriod, query,
+    CONTENT_BYTES, CertificatePlan, Command, CommandBody, CommandVersion, ListedBlock, Outcome,
+    query,
 };
 use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{
@@ -85,7 +85,7 @@ fn committee(role: Role) -> CommitteePlan {
 
 fn plan() -> CertificatePlan {
     let begin = BEGINNING.minus(MONTH);
-    let period = PlannedPeriod {
+    let period = Period {
         not_before: begin,
         not_after: BEGINNING.plus(MONTH),
         erase_by: BEGINNING.plus(MONTH * 2),

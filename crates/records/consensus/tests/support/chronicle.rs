@@ -1,6 +1,7 @@
 //! A state machine whose rows are its history, and which knows blocks and losses.
 
-use bailiwick_consensus::{Fit, History, StateMachine};
+use bailiwick_consensus::{History, StateMachine};
+use bailiwick_shard::history::Fit;
 use bailiwick_storage::Layout;
 use bailiwick_types::store::{ReadStore, StoreError, Table, WriteStore};
 use bailiwick_types::{GroupId, Timestamp};

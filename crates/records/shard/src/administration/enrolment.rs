@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::theft::Sender;
@@ -18,7 +19,6 @@ use crate::outcome::Outcome;
 use crate::rejection::{ChangeRejection, EnrolmentRejection, RequestRejection};
 use crate::state::rows::{parse, read, write};
 use crate::state::tables::{ENROLMENTS, REVOKED};
-use crate::view::Enrolled;
 
 /// The maximum number of enrolled identities of each kind. A recipient takes 1.3 KiB, so the rows
 /// of one kind stay under 6 MiB.
@@ -48,7 +48,7 @@ pub(crate) fn find(
     store: &dyn ReadStore,
     kind: Kind,
     name: &Name,
-) -> Result<Option<Enrolled>, StoreError> {
+) -> Result<Option<Enrolment>, StoreError> {
     read(store, ENROLMENTS, &key(kind, name))
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn edge_key(
     edge: &Name,
 ) -> Result<Option<IdentityKey>, StoreError> {
     Ok(match find(store, Kind::Edge, edge)? {
-        Some(Enrolled::Edge { key, .. }) if !is_stolen(store, Sender::Edge, edge)? => Some(key),
+        Some(Enrolment::Edge { key, .. }) if !is_stolen(store, Sender::Edge, edge)? => Some(key),
         _ => None,
     })
 }
@@ -69,7 +69,7 @@ pub(crate) fn edge_key(
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn all_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
+pub fn all_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolment>, StoreError> {
     store
         .scan_prefix(ENROLMENTS, &[], 5 * ENROLLED_OF_A_KIND)?
         .iter()
@@ -81,7 +81,7 @@ pub fn all_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
-pub fn revoked_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreError> {
+pub fn revoked_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolment>, StoreError> {
     store
         .scan_prefix(REVOKED, &[], usize::MAX)?
         .iter()
@@ -101,7 +101,7 @@ fn panel_keys(store: &dyn ReadStore) -> Result<Vec<PanelEnrolment>, StoreError> 
     let mut keys = Vec::new();
     for kind in PANEL {
         for (_, value) in store.scan_prefix(ENROLMENTS, &[kind as u8], ENROLLED_OF_A_KIND)? {
-            if let Enrolled::Panel { name, seat, .. } = parse(ENROLMENTS, &value)? {
+            if let Enrolment::Panel { name, seat, .. } = parse(ENROLMENTS, &value)? {
                 keys.push(PanelEnrolment {
                     kind,
                     person: name,
@@ -130,7 +130,7 @@ pub(crate) fn panel_seat(
 ) -> Result<Option<Slot>, StoreError> {
     for kind in PANEL {
         match find(store, kind, person)? {
-            Some(Enrolled::Panel { seat, key, .. }) if key == *signer => return Ok(Some(seat)),
+            Some(Enrolment::Panel { seat, key, .. }) if key == *signer => return Ok(Some(seat)),
             _ => {}
         }
     }
@@ -158,10 +158,10 @@ fn check_seat(machine: &Machine<'_>, kind: Kind, name: &Name, seat: Slot) -> Res
 pub(crate) fn enrol(
     machine: &mut Machine<'_>,
     kind: Kind,
-    enrolled: Enrolled,
+    enrolled: Enrolment,
 ) -> Result<Outcome, Stop> {
     let name = enrolled.name();
-    if let Enrolled::Panel { seat, .. } = enrolled {
+    if let Enrolment::Panel { seat, .. } = enrolled {
         check_seat(machine, kind, name, seat)?;
     }
 
@@ -181,7 +181,7 @@ pub(crate) fn enrol(
 
     machine.check_not_frozen()?;
     write(machine.store, ENROLMENTS, &key(kind, name), &enrolled)?;
-    if read::<Enrolled>(machine.reader(), REVOKED, &key(kind, name))?.is_some() {
+    if read::<Enrolment>(machine.reader(), REVOKED, &key(kind, name))?.is_some() {
         machine.store.delete(REVOKED, &key(kind, name))?;
     }
 
@@ -270,18 +270,18 @@ fn enrolment_digest(action: &str, fill: impl FnOnce(&mut Encoder)) -> Digest {
     })
 }
 
-fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolled) {
+fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolment) {
     match enrolled {
-        Enrolled::Edge { name, key } => {
+        Enrolment::Edge { name, key } => {
             encoder
                 .u8(Kind::Edge as u8)
                 .text(name.as_str())
                 .bytes(&key.0);
         }
-        Enrolled::Intake { name } => {
+        Enrolment::Intake { name } => {
             encoder.u8(Kind::Intake as u8).text(name.as_str());
         }
-        Enrolled::Recipient {
+        Enrolment::Recipient {
             name,
             key,
             certificate,
@@ -289,7 +289,7 @@ fn encode_enrolment(encoder: &mut Encoder, enrolled: &Enrolled) {
             encoder.u8(Kind::Recipient as u8).text(name.as_str());
             encoder.bytes(key.as_bytes()).digest(certificate);
         }
-        Enrolled::Panel { name, seat, key } | Enrolled::PanelPasskey { name, seat, key } => {
+        Enrolment::Panel { name, seat, key } | Enrolment::PanelPasskey { name, seat, key } => {
             encoder.u8(Kind::Panel as u8).text(name.as_str());
             encoder.u8(seat.number()).bytes(&key.0);
         }

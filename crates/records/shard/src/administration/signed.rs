@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use bailiwick_envelope::authorisation::{Action, VALID_FOR};
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::signers::{Right, Root};
 use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_types::store::StoreError;
@@ -19,7 +20,6 @@ use crate::payloads::ResidencyStep;
 use crate::rejection::{Rejection, SignerRejection};
 use crate::signatures::Proof;
 use crate::state::tables::USED_SIGNATURES;
-use crate::view::Enrolled;
 
 /// The number of expired signatures that each signed command deletes.
 const FORGOTTEN_PER_COMMAND: usize = 16;
@@ -98,26 +98,26 @@ impl CommandBody {
                 (Action::Propose(change.id()), PERSON)
             }
             Self::ConfirmChange { change } => (Action::Confirm(*change), PERSON),
-            Self::EnrolEdge { edge, key } => enrol(Enrolled::Edge {
+            Self::EnrolEdge { edge, key } => enrol(Enrolment::Edge {
                 name: edge.clone(),
                 key: *key,
             }),
-            Self::EnrolIntake { name } => enrol(Enrolled::Intake { name: name.clone() }),
+            Self::EnrolIntake { name } => enrol(Enrolment::Intake { name: name.clone() }),
             Self::EnrolRecipient {
                 name,
                 key,
                 certificate,
-            } => enrol(Enrolled::Recipient {
+            } => enrol(Enrolment::Recipient {
                 name: name.clone(),
                 key: key.clone(),
                 certificate: *certificate,
             }),
-            Self::EnrolPanel { name, seat, key } => enrol(Enrolled::Panel {
+            Self::EnrolPanel { name, seat, key } => enrol(Enrolment::Panel {
                 name: name.clone(),
                 seat: *seat,
                 key: *key,
             }),
-            Self::EnrolPanelPasskey { name, seat, key } => enrol(Enrolled::PanelPasskey {
+            Self::EnrolPanelPasskey { name, seat, key } => enrol(Enrolment::PanelPasskey {
                 name: name.clone(),
                 seat: *seat,
                 key: *key,

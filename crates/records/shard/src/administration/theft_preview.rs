@@ -1,5 +1,6 @@
 //! Tells an operator what the declaration of a theft would do, because it cannot be withdrawn.
 
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftPreview};
 use bailiwick_types::Timestamp;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -9,7 +10,6 @@ use super::thefts::{declared, marks_session};
 use crate::keys::live_periods;
 use crate::state::rows::{ManifestRow, SessionRow, parse};
 use crate::state::tables::{manifests, sessions};
-use crate::view::Enrolled;
 
 /// The most blocks that a preview counts, so that it answers in time during an incident.
 const COUNTED_BLOCKS: usize = 50_000;
@@ -33,7 +33,7 @@ pub fn preview(
     }
 
     for enrolled in all_enrolments(store)? {
-        if is_edge && let Enrolled::Edge { name, .. } = enrolled {
+        if is_edge && let Enrolment::Edge { name, .. } = enrolled {
             preview.known_names.insert(name);
         }
     }

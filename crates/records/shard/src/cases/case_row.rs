@@ -13,13 +13,12 @@ use bailiwick_policy::arrival::{is_wait_prolonged, overdue_at_entry};
 use bailiwick_policy::emergency::{PAPER_VALIDATION_PEOPLE, called_contact};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Name, Role, Slot, Timestamp};
+use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::first_period;
 use crate::state::rows::RequestRow;
-use crate::view::RequestState;
 
 /// The state of a request's order, stored in a separate row beside the request's own.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -4,13 +4,12 @@ use bailiwick_envelope::partition::KeptScope;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, Name, RequestId, Timestamp};
+use bailiwick_types::{Digest, Name, RequestId, RequestState, Timestamp};
 
 use crate::clock_jump::deletion_time;
 use crate::state::SHORT_PAGE;
 use crate::state::rows::{RequestRow, read, read_required, rows_after, tail_u32};
 use crate::state::tables::{ENTERED_FOR, REQUEST_NUMBERS, REQUESTS};
-use crate::view::RequestState;
 
 /// Reads a request's row as it is stored.
 pub(crate) fn load(

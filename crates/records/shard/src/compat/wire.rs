@@ -20,7 +20,7 @@ use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
 use bailiwick_envelope::order::FilePart;
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::partition::{KeptScope, PartitionRoot};
+use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::refusal::SignedRefusal;
@@ -47,7 +47,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::command_version::CommandVersion;
 use crate::payloads::{
-    CertificatePlan, CopiedLayout, Entry, HomeState, ListedBlock, MemberRefusal, OrderWithFiles,
+    CertificatePlan, CopiedLayout, Entry, ListedBlock, MemberRefusal, OrderWithFiles,
     ResidencyStep, RetractionStep, Unused,
 };
 use crate::signatures::{HomeProof, Proof};

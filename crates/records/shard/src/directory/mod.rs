@@ -12,12 +12,6 @@ mod standing;
 mod state;
 mod versions;
 
-pub use bailiwick_topology::{
-    Autopilot, ClusterView, DiskId, GroupEntry, JurisdictionEntry, JurisdictionState, NodeStanding,
-};
-#[doc(hidden)]
-// Earlier releases used this name.
-pub use bailiwick_types::VaultNode as NodeEntry;
 pub use command::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome,
     DirectoryRejection,

@@ -6,6 +6,7 @@
 //! 1. [`CommandBody::is_unreadable_by_earlier_builds`] applies before the shard's state is read.
 //! 2. [`check_content`] applies after a retry has been recognised and the signature verified.
 
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
@@ -22,7 +23,6 @@ use crate::payloads::{Entry, OrderWithFiles};
 use crate::period_end::Groups;
 use crate::rejection::Rejection;
 use crate::retention::subject_erasure::DeletedAt;
-use crate::view::Enrolled;
 
 impl CommandBody {
     /// Returns whether the command fixes a partition's part of a search. Until the group has
@@ -99,25 +99,27 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         | Wire::AppendBlocks(_) => return Err(Rejection::Malformed.into()),
 
         // These variants share a job.
-        Wire::EnrolEdge { edge: name, key } => Job::Enrol(Kind::Edge, Enrolled::Edge { name, key }),
+        Wire::EnrolEdge { edge: name, key } => {
+            Job::Enrol(Kind::Edge, Enrolment::Edge { name, key })
+        }
         Wire::EnrolRecipient {
             name,
             key,
             certificate,
         } => Job::Enrol(
             Kind::Recipient,
-            Enrolled::Recipient {
+            Enrolment::Recipient {
                 name,
                 key,
                 certificate,
             },
         ),
-        Wire::EnrolIntake { name } => Job::Enrol(Kind::Intake, Enrolled::Intake { name }),
+        Wire::EnrolIntake { name } => Job::Enrol(Kind::Intake, Enrolment::Intake { name }),
         Wire::EnrolPanel { name, seat, key } => {
-            Job::Enrol(Kind::Panel, Enrolled::Panel { name, seat, key })
+            Job::Enrol(Kind::Panel, Enrolment::Panel { name, seat, key })
         }
         Wire::EnrolPanelPasskey { name, seat, key } => {
-            Job::Enrol(Kind::PanelPasskey, Enrolled::Panel { name, seat, key })
+            Job::Enrol(Kind::PanelPasskey, Enrolment::Panel { name, seat, key })
         }
         Wire::RevokeEdge { edge } => Job::Revoke(Kind::Edge, edge),
         Wire::RevokeRecipient { name } => Job::Revoke(Kind::Recipient, name),

@@ -14,6 +14,7 @@ use bailiwick_envelope::certificate::{KeyCertificate, MemberSignature};
 use bailiwick_envelope::consent::PasskeyConsent;
 use bailiwick_envelope::continuation::Continuation;
 use bailiwick_envelope::ending::Ending;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::erasure::ErasureStep;
 use bailiwick_envelope::extensions::{ExtendedRoster, RequestExtensions};
 use bailiwick_envelope::header::SessionHeader;
@@ -21,7 +22,7 @@ use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
 use bailiwick_envelope::order::{FilePart, SealedFile};
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::partition::{KeptScope, PartitionRoot};
+use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
 use bailiwick_envelope::refusal::SignedRefusal;
@@ -45,13 +46,11 @@ use crate::administration::enrolment::Kind;
 use crate::command_version::CommandVersion;
 use crate::compat::StatementRules;
 use crate::payloads::{
-    CertificatePlan, CopiedLayout, HomeState, MemberRefusal, ResidencyStep, RetractionStep,
-    SubmittedOrder,
+    CertificatePlan, CopiedLayout, MemberRefusal, ResidencyStep, RetractionStep, SubmittedOrder,
 };
 use crate::period_end::Groups;
 use crate::retention::subject_erasure::DeletedAt;
 use crate::signatures::HomeProof;
-use crate::view::Enrolled;
 
 /// The work that a command asks of a shard. The variant of [`crate::CommandBody`] with the same
 /// name describes each job and its fields.
@@ -63,7 +62,7 @@ pub(crate) enum Job {
         origin: String,
     },
     /// Enrols an edge, a recipient, an intake service, or a key of a member of the rights panel.
-    Enrol(Kind, Enrolled),
+    Enrol(Kind, Enrolment),
     /// Revokes an edge, a recipient or an intake service.
     Revoke(Kind, Name),
     RevokePanel(Name),

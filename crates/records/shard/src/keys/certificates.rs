@@ -17,7 +17,7 @@ use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period, kid,
 };
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::offer::{CommitteePlan, KeyOffer, PlannedMember};
 use bailiwick_envelope::reserve::AbsentMember;
 use bailiwick_envelope::roster::ROSTER_DELAY;
 use bailiwick_envelope::{Encoder, HashTag, SUITE, SignatureTag, hash};
@@ -30,7 +30,7 @@ use crate::compat::{Feature, has_feature};
 use crate::log::leaf;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::payloads::{CertificatePlan, CommitteePlan, PlannedMember};
+use crate::payloads::CertificatePlan;
 use crate::rejection::CertificateRejection;
 use crate::state::rows::{
     CertificateRow, DraftRow, MemberRow, PeriodRow, corrupt, decode_rows_by_id, read, read_array,

@@ -13,11 +13,10 @@ use bailiwick_envelope::authorisation::VALID_FOR;
 use bailiwick_envelope::certificate::{Member, TrustRoster};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::roster::{Roster, SignedRosterUpdate};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{KeyId, Role, Slot, Timestamp};
-
-pub use bailiwick_envelope::offer::LoggedUpdate;
 
 use super::certificates::{certificate_number, find_period};
 use super::compat;

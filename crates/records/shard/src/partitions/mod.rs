@@ -12,8 +12,9 @@ pub(crate) mod signed_holds;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::certificate::KeyCertificate;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::partition::PARTITIONS;
+use bailiwick_envelope::partition::{HomeState, PARTITIONS};
 use bailiwick_types::Timestamp;
 
 use crate::administration::enrolment::{self, Kind};
@@ -23,12 +24,10 @@ use crate::keys::{certificates, succession};
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::partitioning::{self, OUTRANKS_FOR, PartitioningRow, check_not_home};
-use crate::payloads::HomeState;
 use crate::period_end;
 use crate::rejection::{CertificateRejection, EnrolmentRejection, PartitionRejection, TextField};
 use crate::state::rows::{read, write};
 use crate::state::tables::{ERASURES, MIRRORED_AT, PARTITIONING};
-use crate::view::Enrolled;
 
 /// Sets the number of partitions. This is allowed once, before the first session.
 pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome, Stop> {
@@ -90,10 +89,10 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     // Revoke first, so that the number of enrolments never exceeds the limit.
     for enrolled in enrolment::all_enrolments(machine.reader())? {
         match enrolled {
-            Enrolled::Edge { name, .. } if !edges.contains(&name) => {
+            Enrolment::Edge { name, .. } if !edges.contains(&name) => {
                 enrolment::revoke(machine, Kind::Edge, name)?;
             }
-            Enrolled::Intake { name } if !intakes.contains(&name) => {
+            Enrolment::Intake { name } if !intakes.contains(&name) => {
                 enrolment::revoke(machine, Kind::Intake, name)?;
             }
             _ => {}
@@ -103,11 +102,11 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     // These were enrolled before the home group froze, so a freeze here must not block them.
     let frozen = machine.state.frozen.take();
     for (name, key) in home.edges {
-        enrolment::enrol(machine, Kind::Edge, Enrolled::Edge { name, key })?;
+        enrolment::enrol(machine, Kind::Edge, Enrolment::Edge { name, key })?;
     }
 
     for name in home.intakes {
-        enrolment::enrol(machine, Kind::Intake, Enrolled::Intake { name })?;
+        enrolment::enrol(machine, Kind::Intake, Enrolment::Intake { name })?;
     }
 
     machine.state.frozen = frozen;

@@ -16,7 +16,9 @@ mod stored_periods;
 
 use std::ops::Bound;
 
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::partition::HomeState;
 use bailiwick_tlog::{self as tlog, Hash};
 use bailiwick_types::store::{ReadStore, StoreError, prefix_end};
 use bailiwick_types::{Digest, Role, SessionId, Slot};
@@ -33,12 +35,11 @@ use crate::log::{log_nodes, store_error};
 pub use crate::partitions::part_evidence::{
     frozen_part, part_ciphertexts, part_inputs, part_page, part_records, partition_root,
 };
-use crate::payloads::HomeState;
 use crate::records::sessions;
 use crate::state::PAGE;
 use crate::state::rows::{DraftRow, ManifestRow, ShardState, parse, read, tail_u32};
 use crate::state::tables::{CERTIFICATES, STATE, UNANSWERED, block_key, manifests, member_key};
-use crate::view::{CertificateView, DraftView, Enrolled, ShardInfo};
+use crate::view::{CertificateView, DraftView, ShardInfo};
 
 pub use crate::administration::authorities::{find as authority, page as authorities};
 pub use crate::administration::changes::{
@@ -280,12 +281,13 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
     };
     for enrolled in enrolment::all_enrolments(store)? {
         match enrolled {
-            Enrolled::Edge { name, key } => home.edges.push((name, key)),
-            Enrolled::Intake { name } => home.intakes.push(name),
+            Enrolment::Edge { name, key } => home.edges.push((name, key)),
+            Enrolment::Intake { name } => home.intakes.push(name),
             // These are not copied, because only the home group authorises recipients and has the
             // rights panel.
-            Enrolled::Recipient { .. } | Enrolled::Panel { .. } | Enrolled::PanelPasskey { .. } => {
-            }
+            Enrolment::Recipient { .. }
+            | Enrolment::Panel { .. }
+            | Enrolment::PanelPasskey { .. } => {}
         }
     }
 

@@ -5,13 +5,12 @@
 use std::collections::BTreeMap;
 
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Role, Threshold, Timestamp};
+use bailiwick_types::{RequestState, Role, Threshold, Timestamp};
 
 use crate::period_end;
 use crate::requests::OPEN_REQUEST_LIMIT;
 use crate::state::rows::{RequestRow, array, read_required};
 use crate::state::tables::{OPEN_REQUESTS, REQUESTS};
-use crate::view::RequestState;
 
 /// A shard's open requests, and how far ahead its keys last.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

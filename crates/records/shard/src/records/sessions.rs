@@ -6,6 +6,7 @@ use std::time::Duration;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::acknowledgement::{SessionAcknowledgement, Verdict};
 use bailiwick_envelope::header::{HeaderBody, SessionHeader};
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_LIFETIME, SESSIONS_PER_LIFETIME};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Digest, Role, SessionId, Slot, SlotMask, Timestamp};
@@ -20,7 +21,7 @@ use crate::state::rows::{PeriodRow, SessionRow, array, corrupt, read, read_requi
 use crate::state::tables::{
     OLD_NONCES, RATES, SESSION_OF, UNANSWERED, answers, headers, member_key, nonces, sessions,
 };
-use crate::view::{SessionState, SessionView};
+use crate::view::SessionView;
 
 /// After this long, a session that only a bare quorum of a committee has accepted becomes usable in
 /// the degraded state.

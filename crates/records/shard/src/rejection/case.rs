@@ -1,10 +1,8 @@
 //! Rejections of approvers' assessments, people's statements and the rights panel's decisions about
 //! a case.
 
-use bailiwick_types::{Name, Role, Slot, Timestamp};
+use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
 use serde::{Deserialize, Serialize};
-
-use crate::view::RequestState;
 
 reasons! {
     /// The reason that an assessment, a statement or a decision of the rights panel is rejected.

@@ -41,8 +41,8 @@ mod retraction;
 mod signer;
 
 use bailiwick_types::{
-    CertificateId, Digest, KeyId, Name, RejectionCode as Code, RequestId, Role, SessionId, ShardId,
-    Slot, Timestamp,
+    CertificateId, Digest, KeyId, Name, RejectionCode as Code, RequestId, RequestState, Role,
+    SessionId, ShardId, Slot, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
@@ -57,7 +57,6 @@ pub use retraction::RetractionRejection;
 pub use signer::SignerRejection;
 
 use crate::payloads::Unused;
-use crate::view::RequestState;
 
 /// The reason that a shard rejected a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]

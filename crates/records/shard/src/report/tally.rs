@@ -23,7 +23,9 @@ use bailiwick_envelope::{Canonical, HashTag, hash};
 use bailiwick_policy::RuleId;
 use bailiwick_policy::vocabulary::DataCategory;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{HoldId, Quarter, RequestId, Role, SubjectPseudonym, Timestamp};
+use bailiwick_types::{
+    HoldId, Quarter, RequestId, RequestState, Role, SubjectPseudonym, Timestamp,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{delays, searches, totals};
@@ -40,7 +42,6 @@ use crate::state::rows::{RequestRow, corrupt, parse, read, rows_between, write};
 use crate::state::tables::{
     OPEN_CASES, Position, REPORT_PERIOD, TALLIES, subject_bound, subject_key_parts, subjects,
 };
-use crate::view::RequestState;
 
 /// A request for IP addresses with a longer window than this counts as traffic data, regardless of
 /// its stated purpose. All jurisdictions use this limit, so that their numbers can be compared. It

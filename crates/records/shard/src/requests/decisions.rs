@@ -6,7 +6,7 @@ use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Role, Slot};
+use bailiwick_types::{RequestState, Role, Slot};
 
 use super::triage::advance;
 use super::{empty, load_at, save, save_with, second_looks};
@@ -20,7 +20,6 @@ use crate::outcome::Outcome;
 use crate::rejection::DecisionRejection;
 use crate::report::tally;
 use crate::state::rows::{LoggedDecision, PeriodRow, RequestRow};
-use crate::view::RequestState;
 
 pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Outcome, Stop> {
     let statement = &approval.statement;

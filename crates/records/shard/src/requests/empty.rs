@@ -5,6 +5,7 @@
 use bailiwick_envelope::approval::{Approval, RefusalCode};
 use bailiwick_envelope::signers::Right;
 use bailiwick_policy::lifecycle::{Event, first_state};
+use bailiwick_types::RequestState;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::decisions::demands_ticket;
@@ -17,7 +18,6 @@ use crate::machine::{Machine, Stop};
 use crate::rejection::DecisionRejection;
 use crate::state::rows::{PeriodRow, RequestRow, corrupt};
 use crate::state::tables::{CERTIFICATE_OF, UNSEARCHABLE};
-use crate::view::RequestState;
 
 /// Keeps a new empty request open, unless it has no order to check. `is_unsearchable` says whether
 /// it is a search that had to skip stored records.

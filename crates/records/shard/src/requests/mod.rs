@@ -30,7 +30,7 @@ pub(crate) mod triage_row;
 pub(crate) mod unanswered;
 
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RequestId, Role, Slot, Timestamp};
+use bailiwick_types::{RequestId, RequestState, Role, Slot, Timestamp};
 
 use crate::cases::request_rows::load;
 use crate::machine::Machine;
@@ -38,7 +38,6 @@ use crate::period_end;
 use crate::report::tally;
 use crate::state::rows::{RequestRow, array, read_required, write};
 use crate::state::tables::{AWAITING, OPEN_REQUESTS, REQUESTS, member_key};
-use crate::view::RequestState;
 
 use crate::cases::case_row::CaseRow;
 

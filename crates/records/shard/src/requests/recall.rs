@@ -2,8 +2,8 @@
 
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_policy::lifecycle::Event;
-use bailiwick_types::RequestId;
 use bailiwick_types::store::StoreError;
+use bailiwick_types::{RequestId, RequestState};
 
 use super::triage::case_outcome;
 use super::{load_now, save};
@@ -12,7 +12,6 @@ use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::rejection::{RequestRejection, TextField};
 use crate::report::tally;
-use crate::view::RequestState;
 
 pub(crate) fn recall(
     machine: &mut Machine<'_>,

@@ -6,7 +6,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_policy::lifecycle::Event;
-use bailiwick_types::{Role, Slot, Timestamp};
+use bailiwick_types::{RequestState, Role, Slot, Timestamp};
 
 use super::decisions::{highest_threshold, involved_certificates, is_blocked};
 use super::{load_now, save};
@@ -17,7 +17,6 @@ use crate::payloads::MemberRefusal;
 use crate::rejection::{ReleaseRejection, TextField};
 use crate::report::tally;
 use crate::state::rows::{MemberRow, PeriodRow, RequestRow};
-use crate::view::RequestState;
 
 pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result<Outcome, Stop> {
     let rd = intent.request;

@@ -11,8 +11,8 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_envelope::signers::Right;
 use bailiwick_policy::lifecycle::Event;
-use bailiwick_types::RequestId;
 use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::{RequestId, RequestState};
 use serde::{Deserialize, Serialize};
 
 use super::decisions::{check_reviewer, count, involved_certificates};
@@ -27,7 +27,6 @@ use crate::rejection::{DecisionRejection, SignerRejection};
 use crate::report::tally;
 use crate::state::rows::{LoggedDecision, PeriodRow, RequestRow, read, write};
 use crate::state::tables::{AWAITING, SECOND_LOOKS, member_key};
-use crate::view::RequestState;
 
 /// A logged second look. A request has at most three for each passkey in its certificates:
 /// confirming an approval, taking that approval back, and taking a refusal back.

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::change::LoggedOrder;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{FILES_BYTES, SealedDocument, SealedFile};
@@ -41,7 +42,6 @@ use crate::state::rows::{CertificateRow, RequestRow, array, corrupt, read_requir
 use crate::state::tables::{
     CERTIFICATES, DOCUMENTS, FILES, ORDERS, REQUEST_NUMBERS, REQUESTS, copy_key,
 };
-use crate::view::Enrolled;
 
 /// The maximum total size of the encrypted copies of an order's document: 200 KiB for each of 14
 /// approvers.
@@ -222,7 +222,7 @@ fn check_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(
 fn check_recipient(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
     let named = &request.recipient;
     match find(machine.reader(), Kind::Recipient, &named.name)? {
-        Some(Enrolled::Recipient {
+        Some(Enrolment::Recipient {
             key, certificate, ..
         }) if key == named.key && certificate == named.certificate => Ok(()),
         _ => Err(RequestRejection::Recipient(named.name.clone()).into()),

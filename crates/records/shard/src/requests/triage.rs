@@ -13,7 +13,7 @@ use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::StoreError;
-use bailiwick_types::{RequestId, Role, Timestamp};
+use bailiwick_types::{RequestId, RequestState, Role, Timestamp};
 
 use super::decisions::{
     highest_threshold, involved_certificates, is_blocked, is_out_of_reach, is_quorum, slots_that,
@@ -26,7 +26,6 @@ use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
 use crate::state::rows::{PeriodRow, RequestRow};
-use crate::view::RequestState;
 use crate::{log, requests};
 
 /// Logs an approver's assessment of a request. If the approver assesses it again, only the latest

@@ -19,7 +19,7 @@ use bailiwick_policy::lifecycle::{Event, next_state};
 use bailiwick_policy::register::AuthorityEntry;
 use bailiwick_policy::vocabulary::{AuthorityStatus, IssuerKind};
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Name, Timestamp};
+use bailiwick_types::{Name, RequestState, Timestamp};
 
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
 use super::{endings, intake_notes, recall, triage_row, unanswered};
@@ -35,7 +35,6 @@ use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, Rejection, SignerRejection};
 use crate::requests;
 use crate::state::rows::RequestRow;
-use crate::view::RequestState;
 
 /// The maximum number of statements about one request. A case normally has only a few call-backs,
 /// notifications and validations.

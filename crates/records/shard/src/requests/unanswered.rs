@@ -9,8 +9,8 @@
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::CaseStatement;
-use bailiwick_types::RequestId;
 use bailiwick_types::store::StoreError;
+use bailiwick_types::{RequestId, RequestState};
 
 use super::submission::CASE_REQUESTS;
 use super::triage::{case_outcome, illegal_event};
@@ -23,7 +23,6 @@ use crate::outcome::Outcome;
 use crate::rejection::CaseRejection;
 use crate::state::rows::{RequestRow, array, corrupt};
 use crate::state::tables::{OPEN_REQUESTS, ORDERS, REQUESTS};
-use crate::view::RequestState;
 
 /// Returns whether a request has ended without an answer. One that was recalled after a release
 /// does not qualify. A search's result is not an answer, so a search qualifies once it has been

@@ -3,8 +3,8 @@
 //! ```text
 //! kind  of   name              key                                          value
 //!  1    -    STATE             (empty)                                      ShardState
-//!  2    -    ENROLMENTS        kind u8 | name                               Enrolled
-//! 186   -    REVOKED           as ENROLMENTS                                Enrolled
+//!  2    -    ENROLMENTS        kind u8 | name                               Enrolment
+//! 186   -    REVOKED           as ENROLMENTS                                Enrolment
 //!  3    -    DRAFTS            draft 32                                     DraftRow
 //!  4    -    DRAFT_OF          certid 32                                    draft 32
 //!  5    -    CERTIFICATES      number u32                                   CertificateRow

@@ -11,9 +11,9 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::lifecycle::{Event, next_state};
-use bailiwick_shard::{CommandBody, Entry, Outcome, RequestState};
+use bailiwick_shard::{CommandBody, Entry, Outcome};
 use bailiwick_types::store::MemoryStore;
-use bailiwick_types::{Digest, RequestId, Role};
+use bailiwick_types::{Digest, RequestId, RequestState, Role};
 use proptest::prelude::*;
 
 use crate::backups::check_backup;

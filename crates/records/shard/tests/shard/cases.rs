@@ -13,10 +13,8 @@ use bailiwick_policy::emergency::paper_validation;
 use bailiwick_policy::register::contact_digest;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::{CaseRejection, DecisionRejection, RequestRejection};
-use bailiwick_shard::{
-    CommandBody, Entry, Feature, Outcome, Rejection, RequestState as State, query,
-};
-use bailiwick_types::{Digest, RequestId, Role};
+use bailiwick_shard::{CommandBody, Entry, Feature, Outcome, Rejection, query};
+use bailiwick_types::{Digest, RequestId, RequestState as State, Role};
 
 use crate::compat::version_before;
 use crate::orders::*;

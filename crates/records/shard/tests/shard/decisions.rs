@@ -5,8 +5,8 @@ use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::DecisionRejection;
-use bailiwick_shard::{CommandBody, Outcome, Rejection, RequestState, query};
-use bailiwick_types::{Digest, RequestId, Role};
+use bailiwick_shard::{CommandBody, Outcome, Rejection, query};
+use bailiwick_types::{Digest, RequestId, RequestState, Role};
 
 use crate::orders::ticket;
 use crate::world::*;

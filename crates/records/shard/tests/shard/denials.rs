@@ -18,10 +18,9 @@ use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::DecisionRejection;
 use bailiwick_shard::{
-    CommandBody, CommandVersion, Entry, Feature, OrderWithFiles, Outcome, RequestState as State,
-    query,
+    CommandBody, CommandVersion, Entry, Feature, OrderWithFiles, Outcome, query,
 };
-use bailiwick_types::{Category, Digest, RequestId, Role};
+use bailiwick_types::{Category, Digest, RequestId, RequestState as State, Role};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 

@@ -3,9 +3,9 @@
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_shard::query::{CasePage, CaseQuery, history, search_cases};
-use bailiwick_shard::{CommandBody, Outcome, RequestState};
-use bailiwick_types::RequestId;
+use bailiwick_shard::{CommandBody, Outcome};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
+use bailiwick_types::{RequestId, RequestState};
 
 use crate::cost::{CountingStore, rows_read};
 use crate::world::*;

@@ -15,7 +15,7 @@ mod people;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_envelope::certificate::{KeyCertificate, Member, MemberSignature};
+use bailiwick_envelope::certificate::{KeyCertificate, Member, MemberSignature, Period};
 use bailiwick_envelope::erasure::{EraseIntent, ErasureAttestation, ErasureStep};
 use bailiwick_envelope::header::{HeaderBody, SessionHeader, edge_certificate_hash};
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldStatement};
@@ -24,7 +24,7 @@ use bailiwick_envelope::schedule::Retention;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_envelope::{IdentityKey, certificate};
 use bailiwick_release_checks::Seat;
-use bailiwick_shard::{CertificatePlan, CommandBody, Entry, Outcome, PlannedPeriod, query};
+use bailiwick_shard::{CertificatePlan, CommandBody, Entry, Outcome, query};
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{
     CertificateId, Digest, HoldId, KeyId, NodeId, Quarter, Role, SessionNonce, Slot,
@@ -241,7 +241,7 @@ impl Lapse {
     /// Plans a certificate with daily key periods for the current approvers.
     fn plan(&self) -> CertificatePlan {
         let from = self.world.now.minus(DAY / 4);
-        let period = |day: u32| PlannedPeriod {
+        let period = |day: u32| Period {
             not_before: from.plus(DAY * day),
             not_after: from.plus(DAY * (day + 1)),
             erase_by: from.plus(DAY * (day + 1 + 2 * KEPT)),

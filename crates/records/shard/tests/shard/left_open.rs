@@ -5,8 +5,8 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_shard::{CommandBody, MemberRefusal, RequestState as State};
-use bailiwick_types::{RequestId, Role};
+use bailiwick_shard::{CommandBody, MemberRefusal};
+use bailiwick_types::{RequestId, RequestState as State, Role};
 
 use crate::compat::FIRST_RELEASE;
 use crate::orders::*;

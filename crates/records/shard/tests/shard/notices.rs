@@ -14,10 +14,8 @@ use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_shard::rejection::CaseRejection;
-use bailiwick_shard::{
-    CommandBody, CommandVersion, Feature, Outcome, RequestState as State, query,
-};
-use bailiwick_types::{RequestId, Role, Timestamp};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, query};
+use bailiwick_types::{RequestId, RequestState as State, Role, Timestamp};
 
 use crate::compat::version_before;
 use crate::orders::*;

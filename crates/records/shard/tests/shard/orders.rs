@@ -13,8 +13,8 @@ use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{OrderTicket, OrderValidation, TicketPriority};
 use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_policy::vocabulary::IssuerKind;
-use bailiwick_shard::{CommandBody, Entry, Outcome, RequestState, SubmittedOrder, query};
-use bailiwick_types::{CertificateId, Digest, RequestId, Role, Timestamp};
+use bailiwick_shard::{CommandBody, Entry, Outcome, SubmittedOrder, query};
+use bailiwick_types::{CertificateId, Digest, RequestId, RequestState, Role, Timestamp};
 
 use crate::changes::{change, enrolment, entry};
 use crate::world::*;

@@ -8,12 +8,10 @@ use bailiwick_envelope::partition::{PartitionRoot, partition_of};
 use bailiwick_envelope::request::{DisclosureRequest, ScopeLine};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_shard::rejection::{PartitionRejection, RequestRejection};
-use bailiwick_shard::{
-    CommandBody, Entry, FrozenParts, Outcome, PartClaim, Rejection, RequestState, query,
-};
+use bailiwick_shard::{CommandBody, Entry, FrozenParts, Outcome, PartClaim, Rejection, query};
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::store::{MemoryStore, ReadStore};
-use bailiwick_types::{RequestId, Role};
+use bailiwick_types::{RequestId, RequestState, Role};
 
 use crate::erasures::{first_period, settle};
 use crate::world::*;

@@ -11,8 +11,8 @@ use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatemen
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::DecisionRejection;
-use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, RequestState, query};
-use bailiwick_types::{Digest, RequestId, Role};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query};
+use bailiwick_types::{Digest, RequestId, RequestState, Role};
 use signer::{passkey, second_passkey, wrong_decisions};
 
 use crate::world::*;

@@ -7,8 +7,8 @@ use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::{CaseRejection, EnrolmentRejection};
-use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, RequestState, query};
-use bailiwick_types::RequestId;
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query};
+use bailiwick_types::{RequestId, RequestState};
 
 use crate::orders::*;
 use crate::passkeys::signer::{answer, passkey, wrong_signatures};

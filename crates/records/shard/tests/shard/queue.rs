@@ -10,8 +10,8 @@ use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::office_queue::{OfficeQuery, office_queue};
 use bailiwick_shard::queue::{QueuePage, QueueQuery, review_queue};
-use bailiwick_shard::{CommandBody, Outcome, RequestState, query};
-use bailiwick_types::{Digest, RequestId, Role, Slot};
+use bailiwick_shard::{CommandBody, Outcome, query};
+use bailiwick_types::{Digest, RequestId, RequestState, Role, Slot};
 
 use crate::continuation::{ended, sign};
 use crate::cost::{CountingStore, rows_read};

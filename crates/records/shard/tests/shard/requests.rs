@@ -6,9 +6,9 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_shard::rejection::{ReleaseRejection, RequestRejection};
-use bailiwick_shard::{CommandBody, MemberRefusal, Outcome, Rejection, RequestState, query};
+use bailiwick_shard::{CommandBody, MemberRefusal, Outcome, Rejection, query};
 use bailiwick_tlog::verify_inclusion;
-use bailiwick_types::{Category, Digest, Minute, Role};
+use bailiwick_types::{Category, Digest, Minute, RequestState, Role};
 
 use crate::world::*;
 

@@ -8,7 +8,8 @@ use bailiwick_envelope::certificate::{
     VerifiedCertificate,
 };
 use bailiwick_envelope::record::{PhoneRecord, Plaintext};
-use bailiwick_shard::{BlockStored, CommandBody, Outcome, SessionState, query};
+use bailiwick_envelope::session_state::SessionState;
+use bailiwick_shard::{BlockStored, CommandBody, Outcome, query};
 use bailiwick_threshold::{RecordToSeal, SessionParameters, acknowledge, open_session};
 use bailiwick_types::{RecordId, ShardId};
 use rand::SeedableRng;

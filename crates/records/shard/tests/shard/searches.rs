@@ -17,12 +17,12 @@ use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::rejection::{BlockRejection, PartitionRejection};
 use bailiwick_shard::{
     BlockStored, CONTENT_BYTES, CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome,
-    Rejection, RequestState, query,
+    Rejection, query,
 };
 use bailiwick_tlog::verify_inclusion;
 use bailiwick_types::limits::DELIVERY_TIME;
 use bailiwick_types::store::{ReadStore, Table};
-use bailiwick_types::{Category, Digest, Minute, RequestId, Role};
+use bailiwick_types::{Category, Digest, Minute, RequestId, RequestState, Role};
 
 use crate::compat::version_before;
 use crate::erasures::{closings, erase, first_period, settle};

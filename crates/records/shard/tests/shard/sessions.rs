@@ -2,9 +2,10 @@
 
 use bailiwick_envelope::acknowledgement::{SessionAcknowledgement, Verdict};
 use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::session_state::SessionState;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::{CertificateRejection, SessionRejection};
-use bailiwick_shard::{CommandBody, Outcome, Rejection, SessionState, query};
+use bailiwick_shard::{CommandBody, Outcome, Rejection, query};
 use bailiwick_types::{KeyId, Role, SessionNonce, ShardId};
 use std::time::Duration;
 

@@ -14,10 +14,8 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::{CaseRejection, ChangeRejection, SignerRejection as Why};
-use bailiwick_shard::{
-    CommandBody, CommandVersion, Outcome, Proof, Rejection, RequestState, query,
-};
-use bailiwick_types::{Digest, RejectionCode, Role, Slot, codec};
+use bailiwick_shard::{CommandBody, CommandVersion, Outcome, Proof, Rejection, query};
+use bailiwick_types::{Digest, RejectionCode, RequestState, Role, Slot, codec};
 
 use crate::holds::{agree, order, place};
 use crate::orders::{person, triaged};

@@ -11,8 +11,8 @@ use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::tally::{AskedCategory, CaseEvent as Event, OpenCases, Tally};
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, RequestState, query};
-use bailiwick_types::{Digest, Minute, Quarter, RequestId, Role};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, query};
+use bailiwick_types::{Digest, Minute, Quarter, RequestId, RequestState, Role};
 
 use crate::compat::version_before;
 use crate::holds::{agree, order, place};

@@ -6,11 +6,11 @@ use bailiwick_envelope::acknowledgement::{SessionAcknowledgement, Verdict};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::block::{BatchManifest, BlockPlace, SealedBlock, SealedRecord, block_root};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::certificate::{CertificateBody, Member, MemberSignature};
+use bailiwick_envelope::certificate::{CertificateBody, Member, MemberSignature, Period};
 use bailiwick_envelope::header::{
     Commitment, HeaderBody, SealedPart, SessionHeader, edge_certificate_hash,
 };
-use bailiwick_envelope::offer::KeyOffer;
+use bailiwick_envelope::offer::{CommitteePlan, KeyOffer, PlannedMember};
 use bailiwick_envelope::proposal::{
     KeptDays, PolicyStatement, PolicyTerms, PreservationTerms, RetentionTerms,
 };
@@ -19,8 +19,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, Recipient, ScopeLi
 use bailiwick_envelope::{EncapsulationKey, IdentityKey, SUITE, Signature, SigningKey};
 use bailiwick_shard::view::CertificateView;
 use bailiwick_shard::{
-    CertificatePlan, Command, CommandBody, CommandVersion, CommitteePlan, Entry, Feature, Outcome,
-    PlannedMember, PlannedPeriod, query,
+    CertificatePlan, Command, CommandBody, CommandVersion, Entry, Feature, Outcome, query,
 };
 pub use bailiwick_testkit::parties::{name, slot};
 use bailiwick_threshold::DecapsulationKey;
@@ -99,7 +98,7 @@ fn committee(role: Role) -> CommitteePlan {
 /// `from`.
 pub fn plan(from: Timestamp) -> CertificatePlan {
     let begin = from.minus(Duration::from_secs(3600));
-    let period = |day: u32| PlannedPeriod {
+    let period = |day: u32| Period {
         not_before: begin.plus(DAY * day),
         not_after: begin.plus(DAY * (day + 1)),
         erase_by: begin.plus(DAY * (day + 31)),

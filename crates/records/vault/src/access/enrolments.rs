@@ -4,7 +4,7 @@
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, Enrol, EnrolmentKind, Revoke};
 use bailiwick_envelope::enrolment::Enrolment;
-use bailiwick_shard::{CommandBody, Proof, query, view};
+use bailiwick_shard::{CommandBody, Proof, query};
 use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId};
 
 use crate::Vault;
@@ -94,8 +94,8 @@ impl Vault {
         let enrolled = enrolments
             .iter()
             .any(|enrolled| match (peer.role, enrolled) {
-                (PeerRole::Intake, view::Enrolled::Intake { name })
-                | (PeerRole::Recipient, view::Enrolled::Recipient { name, .. }) => *name == peer.id,
+                (PeerRole::Intake, Enrolment::Intake { name })
+                | (PeerRole::Recipient, Enrolment::Recipient { name, .. }) => *name == peer.id,
                 _ => false,
             });
         refuse_unless(enrolled, RejectionCode::NotEnrolled, || {

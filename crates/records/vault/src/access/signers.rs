@@ -5,8 +5,9 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_envelope::IdentityKey;
+use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::statement::CaseStatement;
-use bailiwick_shard::{query, view};
+use bailiwick_shard::query;
 use bailiwick_types::{Identity, Name, PeerRole, RejectionCode, ShardId};
 
 use crate::Vault;
@@ -62,7 +63,7 @@ impl Vault {
             .await?
             .into_iter()
             .find_map(|enrolment| match enrolment {
-                view::Enrolled::Panel { name, key: own, .. } if own == key => Some(name),
+                Enrolment::Panel { name, key: own, .. } if own == key => Some(name),
                 _ => None,
             }))
     }

@@ -16,6 +16,7 @@ use bailiwick_daemon::data_lock::{DataLock, DataLockError};
 use bailiwick_envelope::continuation::{Continuation, TreeHead};
 use bailiwick_service::config::VaultConfig;
 use bailiwick_shard::{CommandBody, Feature, directory, query, rosters};
+use bailiwick_topology::GroupEntry;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, GroupId, Jurisdiction, NodeId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -181,7 +182,7 @@ pub struct PlannedLoss {
 impl PlannedLoss {
     /// Reads the state after the committed entries. The end of the Raft log may come from a
     /// deposed leader, and be later than writes that the others committed instead.
-    fn read(node: &OfflineNode, entry: &directory::GroupEntry) -> Result<Self, OfflineError> {
+    fn read(node: &OfflineNode, entry: &GroupEntry) -> Result<Self, OfflineError> {
         node.read_committed(entry.id, &GroupKind::Shard(entry.shard), |rows| {
             Ok(Self {
                 shard: entry.shard,
@@ -289,7 +290,7 @@ fn examine_group(
     id: NodeId,
     options: &RecoveryOptions,
     node: &OfflineNode,
-    entry: &directory::GroupEntry,
+    entry: &GroupEntry,
     warnings: &mut Vec<String>,
 ) -> Result<(GroupReport, Option<Continuation>), RecoverError> {
     let kind = GroupKind::Shard(entry.shard);

@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 use bailiwick_api::approver::EVENT_LEAVES;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::leaf::{LeafKind, OpenedLeaf};
+use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::reserve::signers_needed;
 use bailiwick_envelope::roster::RosterUpdate;
 use bailiwick_shard::query;
-use bailiwick_shard::rosters::{self, LoggedUpdate};
+use bailiwick_shard::rosters;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, Role, Slot, Threshold, Timestamp};
 

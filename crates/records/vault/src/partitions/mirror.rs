@@ -10,9 +10,9 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::partition::{Mirror, MirrorHome, Mirrored};
 use bailiwick_client::calls;
 use bailiwick_envelope::certificate::KeyCertificate;
-use bailiwick_envelope::partition::PartitionRoot;
+use bailiwick_envelope::partition::{HomeState, PartitionRoot};
 use bailiwick_envelope::signers::Root;
-use bailiwick_shard::{CommandBody, HomeState, query};
+use bailiwick_shard::{CommandBody, query};
 use bailiwick_types::{CertificateId, Digest, GroupId, Identity, RejectionCode, ShardId};
 use tokio::time::Instant;
 

@@ -8,11 +8,11 @@
 //! the approvers' shares find nothing. A search never makes approvers keep keys longer, so a
 //! session whose keys are due before the search ends is refused.
 
+use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::search::SearchEntry;
 use bailiwick_types::{Digest, SessionId};
 
 use super::{LabelRefusal, LabelVerifier, SessionEvidence, VerifiedRecord};
-use crate::evidence::EvidenceRecord;
 
 impl LabelVerifier<'_> {
     /// Verifies that every field of an entry is what the request's scope requires for its session.

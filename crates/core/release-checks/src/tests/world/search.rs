@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use bailiwick_envelope::Canonical as _;
 use bailiwick_envelope::block::{SealedRecord, block_leaves};
 use bailiwick_envelope::details::AccountPadding;
+use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{OrderDocument, SealedDocument};
 use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
@@ -22,7 +23,7 @@ use bailiwick_types::{Digest, Minute, RecordId, Role, ShardId};
 use super::{
     Case, MemberWorld, NOON, World, france, pseudonym_key, seat, session_parameters, subject,
 };
-use crate::evidence::{EvidencePage, EvidenceRecord};
+use crate::evidence::EvidencePage;
 use crate::found::SearchResultSources;
 use crate::subjects::{OpenedOrder, SubjectRefusal, SubjectsConfirmed};
 use crate::trust::OrderBudget;

@@ -174,13 +174,6 @@ impl LogFolder {
         self.remove(&offered_file_name(note))
     }
 
-    fn notes(&self, files: &[String]) -> Result<Vec<SignedCheckpoint>, FolderError> {
-        files
-            .iter()
-            .filter_map(|file| self.note(file).transpose())
-            .collect()
-    }
-
     /// Lists the files of checkpoints whose leaves have not been seen yet, sorted by name.
     pub(super) fn offered_files(&self) -> Result<Vec<String>, FolderError> {
         Ok(self

@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_api::edge::{PhoneInput, RecordInput, RecordStatus};
-use bailiwick_casework::disclose::opened::disclosed;
+use bailiwick_casework::disclose::opened::{contradicted, disclosed};
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
@@ -28,15 +28,14 @@ use bailiwick_client::receipt::{Receipt, ReceiptForm, make_receipt};
 use bailiwick_client::recipient::Disclosure;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::connect::edge;
-use bailiwick_commands::disclose;
 use bailiwick_commands::log::monitor;
 use bailiwick_commands::lookup::read;
 use bailiwick_commands::order::submit_synthetic;
-use bailiwick_commands::output::{self, Output};
+use bailiwick_commands::output::Output;
 use bailiwick_commands::receipt::{invalid_receipt, receipt_failure};
 use bailiwick_daemon::failure::{Failure, FailureKind, ForFile, WithRemedy, chain};
 use bailiwick_daemon::files::read_signing_key;
-use bailiwick_daemon::{joined, runtime};
+use bailiwick_daemon::{joined, runtime, terminal};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::attachments_digest;
@@ -271,7 +270,7 @@ impl<'a> Drill<'a> {
         let entered = self.enter(&intake, &data).await?;
         let request = entered.id;
         let begun = Instant::now();
-        output::note(&format!(
+        terminal::note(&format!(
             "the drill's request {request} is waiting for decisions"
         ));
 
@@ -282,7 +281,7 @@ impl<'a> Drill<'a> {
                 .recall(self.plan.jurisdiction, request, "a drill that failed")
                 .await;
             if let Err(error) = recalled {
-                output::note(&format!("could not recall the drill's request: {error}"));
+                terminal::note(&format!("could not recall the drill's request: {error}"));
             }
         }
 
@@ -518,8 +517,8 @@ async fn approve(profile: &Profile, view: &RequestView) -> Result<(), Failure> {
 
 /// Fails unless the disclosure contains exactly the record that the drill stored.
 fn compare(opened: &Disclosure, number: &str) -> Result<(), Failure> {
-    for (role, slot, _) in disclose::contradicted(&opened.opening) {
-        output::note(&format!(
+    for (role, slot, _) in contradicted(&opened.opening) {
+        terminal::note(&format!(
             "{role} {slot} returned values that the others contradict"
         ));
     }

@@ -5,15 +5,13 @@ use std::path::PathBuf;
 
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::setup::seat;
+use bailiwick_commands::setup::{recipient, seat};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, Name, Slot};
 use clap::Subcommand;
-
-pub use bailiwick_commands::setup::recipient;
 
 /// `bailiwick operator enrol`.
 #[derive(Debug, Subcommand)]

@@ -21,6 +21,7 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_commands::bootstrap::{self, BootstrapOptions};
 use bailiwick_commands::options::GlobalOptions;
+use bailiwick_commands::setup::NodesFile;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
@@ -39,8 +40,6 @@ use restore_desk::RestoreDeskOptions;
 use revoke::RevokeVerb;
 use snapshot::SnapshotVerb;
 use theft::TheftOptions;
-
-pub use bailiwick_commands::setup::{NodesFile, command_key, read_new_policy};
 
 /// `bailiwick operator`.
 #[derive(Debug, Subcommand)]

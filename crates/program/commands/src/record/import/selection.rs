@@ -7,14 +7,13 @@ use std::time::{Duration, Instant};
 
 use bailiwick_api::edge::{CheckReply, EndingInput, PutEndings};
 use bailiwick_client::edge_http::EdgeClient;
+use bailiwick_daemon::terminal;
 use bailiwick_import::journal::{Journal, Trace};
 use bailiwick_import::survey::Survey;
 use bailiwick_import::transfer::Summary;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::Serialize;
 use tokio::time::timeout;
-
-use crate::output;
 
 /// How long the end of an import waits for each further answer of the edge.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -68,19 +67,19 @@ impl Start {
     ) -> std::io::Result<Self> {
         let is_continued = journal.trace().is_some();
         if !is_continued && journal.answered() > 0 {
-            output::note(
+            terminal::note(
                 "an earlier release began this import, so a retraction must start at that time, and not at the one below",
             );
         }
         if edge.earliest_time.is_none() {
-            output::note(
+            terminal::note(
                 "the edge runs an earlier release, so the times for a retraction come from this machine's clock",
             );
         }
 
         let own_time = bailiwick_client::now();
         let stored_from = journal.begin(edge.earliest_time.map_or(own_time, |time| time.0))?;
-        output::note(&format!(
+        terminal::note(&format!(
             "this import stores records from {stored_from} on. If it does not finish, a retraction needs \
              that time as `--stored-from`, in each jurisdiction that the file concerns"
         ));

@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::statement::Stated;
-use bailiwick_shard::{CommandBody, Outcome, RequestState};
+use bailiwick_shard::{CommandBody, Outcome};
 use bailiwick_types::store::ReadStore;
-use bailiwick_types::{Digest, RequestId, Role};
+use bailiwick_types::{Digest, RequestId, RequestState, Role};
 
 use super::{LASTING, Lapse};
 use crate::world::*;

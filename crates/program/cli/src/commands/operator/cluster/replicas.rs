@@ -11,6 +11,7 @@ use bailiwick_commands::confirmation::ConfirmOptions;
 use bailiwick_commands::output::listed;
 use bailiwick_consensus::{Agreement, ReplicaComparison};
 use bailiwick_daemon::failure::{Failure, chain};
+use bailiwick_daemon::terminal;
 use bailiwick_service::failure::OrFail;
 use bailiwick_topology::ClusterView;
 use bailiwick_transport::limits::DEADLINE_CEILING;
@@ -157,9 +158,7 @@ impl Admin<'_> {
             Err(error) => {
                 let name = group_name(view, group.id);
                 let error = chain(&error);
-                bailiwick_daemon::terminal::note(&format!(
-                    "{name}: could not compare the contents: {error}"
-                ));
+                terminal::note(&format!("{name}: could not compare the contents: {error}"));
                 None
             }
         };
