@@ -46,11 +46,9 @@ pub struct ToOpen {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<String>,
     /// The output of `bailiwick request accounts`, which maps each person found to an account.
-    /// Earlier releases refuse this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<String>,
-    /// The file of a certificate to encrypt the answer to, in hexadecimal. Earlier releases refuse
-    /// it.
+    /// The file of a certificate to encrypt the answer to, in hexadecimal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<String>,
 }

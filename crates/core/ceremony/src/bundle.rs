@@ -35,13 +35,13 @@ pub struct Bundle {
     /// The text of the organisation's trust file.
     pub trust: String,
     /// How long a machine may go without a confirmation that this bundle is the newest. A bundle
-    /// lacks the key while publishing is off, so that earlier releases can read it.
+    /// lacks the key while publishing is off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub confirm_within_seconds: Option<u64>,
     /// The text of the organisation's register of authorities.
     pub register: Option<String>,
     /// The section `[backup]` of each region's vaults, as TOML. A bundle without backups lacks the
-    /// key, so that earlier releases can read it.
+    /// key.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backups: BTreeMap<Region, String>,
     /// The settings for metrics, consoles and the public log. A bundle without any lacks this key
@@ -56,8 +56,8 @@ pub struct Bundle {
     pub own: Roster,
     /// The roster that it has accepted from the other organisation.
     pub peer: Roster,
-    /// The file of that roster, with the other organisation's signature. Releases up to 1.1.0 do
-    /// not enclose it.
+    /// The file of that roster, with the other organisation's signature. A stored bundle may not
+    /// enclose it.
     #[serde(skip)]
     pub peer_file: Option<String>,
 }
@@ -203,7 +203,7 @@ impl Bundle {
             None => SharedKeys::default(),
         };
 
-        // A bundle of an earlier release has no keys for a recipient.
+        // A stored bundle may have no keys for a recipient.
         let has_none = member.card.kind == Kind::Recipient && !self.sealed_keys.contains_key(name);
         let shared = rosters.shared_keys_for(&member.card);
         for (path, lines) in shared.into_iter().filter(|_| !has_none) {

@@ -206,7 +206,7 @@ impl Card {
     }
 
     /// Returns the key to which published bundles are encrypted. A role without an encryption key
-    /// has it after its signing request, where earlier releases ignore it and a renewal can add it.
+    /// has it after its signing request, where a renewal can add it.
     pub fn bundle_key(&self) -> Option<EncryptionKey> {
         self.encryption.clone().or_else(|| {
             let [begin, end] = BUNDLE_KEY_LINES;

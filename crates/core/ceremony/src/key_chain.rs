@@ -140,7 +140,7 @@ impl Roster {
         Document::Roster.sign_with(self, Some(&attestation), key)
     }
 
-    /// Returns the valid attestation in this roster's `file`. Earlier releases write none.
+    /// Returns the valid attestation in this roster's `file`. A stored roster may have none.
     pub(crate) fn attestation(&self, file: Option<&str>) -> Option<Attestation> {
         let attestation: Attestation = Document::Roster.enclosed(file?).ok()??;
         self.approver_quorum()

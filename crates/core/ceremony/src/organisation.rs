@@ -66,7 +66,8 @@ pub struct State {
     pub(crate) sealed_keys: Option<String>,
     pub(crate) roster: Roster,
     pub(crate) peer: Option<Roster>,
-    /// The signed file of `peer`. It is missing if a release up to 1.1.0 has accepted that roster.
+    /// The signed file of `peer`. It is missing from a folder that has stored only the roster
+    /// itself.
     pub(crate) peer_file: Option<String>,
     #[serde(default)]
     issued: Vec<IssuedCertificate>,

@@ -2,9 +2,8 @@
 //! its own administrator's word for it.
 //!
 //! A bundle encloses the other organisation's roster, as that organisation has signed it. A machine
-//! pins that key with its first bundle, and follows it only through successions. Bundles of
-//! releases up to 1.1.0 enclose nothing, and a machine accepts those only until it has seen one
-//! that does.
+//! pins that key with its first bundle, and follows it only through successions. A stored bundle
+//! may enclose nothing. A machine accepts such bundles only until it has seen one that does.
 
 use crate::bundle::Bundle;
 use crate::document::Document;

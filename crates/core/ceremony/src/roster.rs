@@ -70,8 +70,7 @@ pub struct Roster {
     /// All members that have left.
     #[serde(default)]
     pub departed: Vec<DepartedMember>,
-    /// The changes of the organisation's key, oldest first. A roster without any lacks the field,
-    /// so that earlier releases can read it.
+    /// The changes of the organisation's key, oldest first. A roster without any lacks the field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub successions: Vec<Succession>,
     /// The later pseudonym keys, oldest first. A roster without any lacks the field too.
@@ -106,7 +105,7 @@ pub struct DepartedMember {
     /// The reason that it left.
     pub departure: Departure,
     /// For a stolen edge whose records still open, the earliest time at which the thief may have
-    /// acted. Other entries lack the key, so that earlier releases can read them.
+    /// acted. Other entries lack the key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stolen_since: Option<bailiwick_types::Timestamp>,
 }

@@ -147,8 +147,8 @@ impl SealedBundle {
                 .all(|(index, part)| self.manifest.has_part(index, part))
     }
 
-    /// Returns whether a release up to 1.1.0 has sealed this bundle, so that only [`Self::open`]
-    /// reads it.
+    /// Returns whether this bundle is sealed in the first format, so that only [`Self::open`] reads
+    /// it.
     pub fn has_first_format(&self) -> bool {
         !self
             .parts

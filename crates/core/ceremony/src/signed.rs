@@ -7,7 +7,7 @@
 //! # signature <base64 of Sig(key, "setup", "roster", all lines above)>
 //! ```
 //! The files travel by e-mail, so a byte order mark, Windows line endings and blank lines at either
-//! end are ignored. The enclosure is a comment in TOML, so releases up to 1.1.0 skip it.
+//! end are ignored. The enclosure is a comment in TOML.
 
 use bailiwick_envelope::{IdentityKey, Signature, SignatureTag, SigningKey, keys};
 use bailiwick_policy::describe_toml_error;

@@ -25,8 +25,7 @@ use crate::error::{CeremonyError, require};
 pub struct Succession {
     pub(crate) terms: Terms,
     pub(crate) consents: Vec<Consent>,
-    /// The quorum whose consents count. Only a recovery has one, unless a release up to 1.1.0 made
-    /// it.
+    /// The quorum whose consents count. Only a recovery has one, and a stored recovery may lack it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) endorsement: Option<Endorsement>,
 }
@@ -69,7 +68,7 @@ pub(crate) struct Quorum {
 #[serde(deny_unknown_fields)]
 pub(crate) struct Endorsement {
     pub(crate) quorum: Quorum,
-    /// The signature of the quorum's own organisation. Rosters of earlier releases have none.
+    /// The signature of the quorum's own organisation. A stored roster may have none.
     pub(crate) owner: Option<Consent>,
     /// The other organisation's signature on the quorum and the terms.
     pub(crate) endorser: Consent,

@@ -42,8 +42,7 @@ pub struct ConsentFile {
     pub(crate) sealed_keys: String,
     pub(crate) terms: Terms,
     pub(crate) consent: Consent,
-    /// The other organisation's endorsement. It travels as an enclosure, which earlier releases
-    /// skip.
+    /// The other organisation's endorsement. It travels as an enclosure.
     #[serde(skip)]
     pub(crate) endorsement: Option<Endorsement>,
 }

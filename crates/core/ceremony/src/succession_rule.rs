@@ -20,10 +20,10 @@ pub(crate) struct SuccessionRule<'a> {
     others: Vec<IdentityKey>,
     /// The newest quorum that the other organisation is known to have accepted.
     endorsed: Option<Quorum>,
-    /// Whether a planned succession needs the other organisation, which releases up to 1.1.0 did
-    /// not ask.
+    /// Whether a planned succession needs the other organisation. A stored succession may lack its
+    /// agreement.
     needs_agreement: bool,
-    /// Whether a recovery needs an endorsement, which earlier releases did not write.
+    /// Whether a recovery needs an endorsement. A stored recovery may lack one.
     needs_endorsement: bool,
 }
 

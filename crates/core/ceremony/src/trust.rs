@@ -445,7 +445,7 @@ pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value>
         "searches": card.searches && policy.search().is_some(),
     });
 
-    // Earlier releases refuse the key, so it is written only where it is needed.
+    // The key is written only where it is needed.
     if admits_others && card.authorities.is_empty() {
         entry["any_authority"] = json!(true);
     }

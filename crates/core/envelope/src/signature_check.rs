@@ -1,9 +1,9 @@
 //! Strict verification of Ed25519 signatures, with AWS-LC.
 //!
-//! Replicas of different releases must accept the same signatures, and earlier releases use
-//! `verify_strict` of `ed25519-dalek`. Both libraries require a canonical scalar, and compare the
-//! encoding of `[s]B - [k]A` with `R`, without the cofactor. Only `verify_strict` also refuses an
-//! `A` or an `R` of small order, so this module adds that check.
+//! A stored log must replay with the same results, so this accepts exactly the signatures that
+//! `verify_strict` of `ed25519-dalek` does. Both libraries require a canonical scalar, and compare
+//! the encoding of `[s]B - [k]A` with `R`, without the cofactor. Only `verify_strict` also refuses
+//! an `A` or an `R` of small order, so this module adds that check.
 //!
 //! One difference remains. AWS-LC may refuse a key whose `y` is not reduced. Such a `y` is below
 //! 19, so its point either has small order, or has a private key that nobody knows.

@@ -33,7 +33,7 @@ pub const QUESTIONS: [&str; 14] = [
 
 /// The further questions about a request that follows a search. The second concerns the findings of
 /// the reviewer's approver about the records that link a number or an address to an account. A file
-/// of answers may lack both, because those for earlier releases do.
+/// of answers may lack both.
 pub const LINK_QUESTIONS: [&str; 2] = [
     "Does the original bear the date that was entered for the order?",
     "Is every finding about how the person was found explained?",
@@ -161,7 +161,7 @@ pub fn answer<'a>(text: &'a str, question: &str) -> Option<&'a str> {
 }
 
 /// Returns the first question that a checklist text does not answer in either wording. Free text
-/// counts as an answer, because files that were written for earlier releases contain it.
+/// counts as an answer.
 pub fn unanswered(text: &str) -> Option<&'static str> {
     let is_open =
         |question| answer(text, question).is_none_or(|answer| answer.starts_with(UNANSWERED));

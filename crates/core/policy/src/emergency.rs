@@ -75,7 +75,7 @@ pub fn is_unsigned_emergency(ticket: &OrderTicket) -> bool {
 
 /// Builds the content of a person's statement that `authority` has validated an order on paper, and
 /// confirmed this at the contact with the digest `contact`. That digest takes the place of the key.
-/// There is no signature, so a verifier of an earlier release ignores the statement.
+/// There is no signature.
 pub fn paper_validation(authority: Name, order: Digest, contact: Digest) -> OrderValidation {
     OrderValidation {
         authority,

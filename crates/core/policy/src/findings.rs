@@ -9,8 +9,7 @@
 //! search   = E(address, accounts, accounts with other ports)
 //! point    = E(address, port, instant, shared)      an unknown value is encoded as 0
 //! ```
-//! The last four fields are left out from the end, as far as they are empty or not stated. Earlier
-//! releases can read such findings.
+//! The last four fields are left out from the end, as far as they are empty or not stated.
 //!
 //! In a file, the findings are one JSON object. An omitted field counts as unchecked:
 //! `{"dual_criminality": {"custody": true, "establishment": true}, "conflict": "none", "protected":

@@ -321,7 +321,7 @@ impl LogFollower {
     }
 
     /// Restores the set of requests that ended long ago. Call this after restoring everything else.
-    /// Earlier releases never forgot such requests, so this also removes any state that remains
+    /// A saved state may still have such requests, so this also removes any state that remains
     /// about them.
     #[must_use]
     pub fn with_ended(mut self, ended: EndedRequests) -> Self {

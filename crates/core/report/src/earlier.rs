@@ -1,5 +1,5 @@
-//! Renders the page as the first releases did. Do not change the output: reports stay on the web
-//! for years, and verifying one renders it again and compares the bytes.
+//! Renders the page in its first design. Do not change the output: reports stay on the web for
+//! years, and verifying one renders it again and compares the bytes.
 
 use std::fmt::Write as _;
 

@@ -114,7 +114,7 @@ pub(crate) enum PageDesign {
     Present,
     /// The design of the releases that counted each part of an order as a request.
     ByParts,
-    /// The design of the first releases.
+    /// The first design, which published reports may have.
     Earlier,
 }
 

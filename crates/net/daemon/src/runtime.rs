@@ -18,7 +18,7 @@ use crate::joined::MemberFolder;
 use crate::lifecycle::supervise;
 use crate::watcher;
 
-/// The target that these log lines have had since the first release.
+/// The target of these log lines, which operators' queries name.
 const TARGET: &str = "bailiwick_cli::runtime";
 
 /// Loads a service's configuration with `read`.

@@ -75,8 +75,8 @@ pub struct Manifest {
     pub request: String,
     /// The authority's file number.
     pub reference: String,
-    /// The provider's name and address, line by line. This and the next three fields are empty in
-    /// the manifests of earlier releases.
+    /// The provider's name and address, line by line. This and the next three fields may be empty
+    /// in a stored manifest.
     #[serde(default)]
     pub sender: Vec<String>,
     /// The authority's name and address, line by line.

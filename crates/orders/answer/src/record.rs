@@ -50,8 +50,8 @@ pub struct AnswerRecord {
     /// unless the account had confirmed a number again before it.
     #[serde(flatten)]
     pub doubt: Option<DoubtfulEnd>,
-    /// The start of the period in which the vaults stored the record, in UTC. Absent if that is
-    /// not known, as for records that an earlier release opened.
+    /// The start of the period in which the vaults stored the record, in UTC. Absent if that is not
+    /// known, as in some stored packages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stored_from: Option<String>,
     /// The end of the period in which the vaults stored the record, in UTC.

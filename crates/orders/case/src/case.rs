@@ -31,8 +31,8 @@ pub struct Case {
     pub notes: ArrivalNotes,
     /// The requests that were entered for any version of the order, oldest first.
     pub entries: Vec<EnteredOrder>,
-    /// The time from the order's issue to the first entry of its present text. Earlier releases did
-    /// not record it.
+    /// The time from the order's issue to the first entry of its present text. A stored case may
+    /// lack it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub under_way: Option<RangeInclusive<Timestamp>>,
     /// The replies, reminders and yearly figures of the entries.
@@ -86,12 +86,12 @@ pub struct EnteredOrder {
     /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.
     #[serde(default)]
     pub typed_subjects: String,
-    /// The JSON of the clerk's findings, or `None` if an earlier release entered the order.
+    /// The JSON of the clerk's findings, or `None` if the entry was stored without them.
     #[serde(default)]
     pub findings: Option<String>,
     /// SHA-256 of each of the order's files, in the order in which it lists them.
     pub files: Vec<Digest>,
-    /// Whether the request is a search. An entry that an earlier release made does not say so.
+    /// Whether the request is a search. A stored entry may not say so.
     #[serde(default)]
     pub is_search: bool,
 }
@@ -179,8 +179,8 @@ impl Case {
         Some(field.value.trim()).filter(|text| !text.is_empty())
     }
 
-    /// Returns whether the arrival has been closed for the time `kept`. Earlier releases closed a
-    /// case before its notice was settled, so that is checked again.
+    /// Returns whether the arrival has been closed for the time `kept`. A stored case may have been
+    /// closed before its notice was settled, so that is checked again.
     pub(crate) fn has_expired(&self, kept: Duration, now: Timestamp) -> bool {
         self.closed_at.is_some_and(|at| at.plus(kept) <= now)
             && self.confirm_holds_by.is_none()

@@ -63,7 +63,7 @@ pub struct MailRecord {
     pub authorities: Vec<Name>,
     /// The sender's address, which may be forged.
     pub address: Option<String>,
-    /// The result of checking the sender on arrival. Earlier releases did not record it.
+    /// The result of checking the sender on arrival. A stored e-mail may lack it.
     pub check: Option<SenderCheck>,
     /// Whether a registered authority calls the e-mail urgent.
     pub is_urgent: bool,

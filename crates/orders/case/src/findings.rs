@@ -17,7 +17,7 @@ use bailiwick_types::{Category, Jurisdiction, Name, RequestState, SubjectPseudon
 use serde::{Deserialize, Serialize};
 
 /// The fields of an entered order that concern its notice. They are read without the checks of
-/// `Order::parse`, which an order from an earlier release may no longer pass.
+/// `Order::parse`, which a stored order may not pass.
 #[derive(Clone, Deserialize)]
 pub struct OrderTerms {
     instrument: Name,

@@ -28,7 +28,7 @@ pub fn change(
 }
 
 /// Works like [`file_section`], with the keys that are not part of the logged entry. The default
-/// form of encryption is left out, because earlier releases refuse that key.
+/// form of encryption is left out.
 pub fn file_section_with(entry: &AuthorityEntry, title: &str, form: EncryptionForm) -> String {
     let mut head = "[[authorities]]\n".to_owned();
     if !title.is_empty() {

@@ -108,7 +108,7 @@ impl Desk {
             case.files_to_enter(),
         );
 
-        // Earlier releases, which kept no findings, built another order from the same typed fields.
+        // An entry that was stored without findings has another order for the same typed fields.
         detail.entered_order = case
             .current_entries()
             .next_back()

@@ -155,7 +155,7 @@ pub(super) async fn take_over(
 
         unsigned.push((jurisdiction, request));
 
-        // Earlier releases kept no calls, so the clerk then enters the order from its form.
+        // A stored entry may lack its call. The clerk then enters the order from its form.
         if let Some(call) = desk.read_call(id, kept_call(request)).await? {
             steps.push(desk.plan_step(&call, caller, None)?);
             calls.push(call);

@@ -223,7 +223,7 @@ pub(super) struct Reminders {
     inbox: Arc<Inbox>,
     /// The requests for which a reminder is recorded.
     reminded: BTreeSet<RequestKey>,
-    /// The reminders that an earlier release has given, and those that could not be recorded.
+    /// The reminders in the stored list of given reminders, and those that could not be recorded.
     unrecorded: BTreeSet<Digest>,
 }
 
@@ -231,7 +231,7 @@ impl Reminders {
     /// Creates the sender from its configuration.
     ///
     /// # Errors
-    /// As [`Webhook::new`], and if an earlier release's list of reminders cannot be read.
+    /// As [`Webhook::new`], and if the stored list of given reminders cannot be read.
     pub(super) fn new(
         section: &RemindersSection,
         tls: &TlsFiles,

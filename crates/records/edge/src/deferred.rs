@@ -24,7 +24,8 @@ const PAUSE: Duration = Duration::from_secs(2);
 const WARNING_PAUSE: Duration = Duration::from_secs(60);
 /// The start of the name of a jurisdiction's queue.
 const UPDATES: &str = "numbers-";
-/// The start of the name of a queue in which release 1.1.0 kept endings that were over the budget.
+/// The start of the name of a queue in which a stored outbox may have endings that were over the
+/// budget.
 const OLD_ENDINGS: &str = "endings-";
 /// The largest size of a queue, which is enough for about 3.5 million numbers.
 const QUEUE_BYTES: u64 = 1 << 30;
@@ -82,8 +83,8 @@ impl Edge {
         Ok(())
     }
 
-    /// Has the vaults store the endings that release 1.1.0 has queued. They confirm them as far as
-    /// the budget has room.
+    /// Has the vaults store the endings in such a stored queue. They confirm them as far as the
+    /// budget has room.
     async fn deliver_old_endings(
         self: &Arc<Self>,
         name: &str,

@@ -6,7 +6,7 @@
 //! its beginning again, so an entry must be safe to deliver twice.
 //!
 //! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Each
-//! line follows one with its checksum. Release 1.1.0 wrote neither.
+//! line follows one with its checksum. A file of the first format has neither.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};

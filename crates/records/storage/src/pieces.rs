@@ -16,8 +16,8 @@ use bailiwick_types::store::Table;
 use crate::damage::StoreFault;
 use redb::TableHandle;
 
-/// The name of the redb table that lists the segment files. Earlier releases refuse to open a file
-/// with an unknown table, and print its name.
+/// The name of the redb table that lists the segment files. A program that does not know a table
+/// refuses to open the file, and prints the table's name.
 pub(crate) const CATALOGUE: &str = "catalogue, which has format version 3";
 /// The name of an empty redb table that says that the catalogue may list patches of indexes.
 pub(crate) const PATCHES: &str = "patches, which has format version 4";

@@ -408,8 +408,7 @@ impl RecordStore {
     }
 
     /// Durably makes the store keep its large tables in segment files. Their existing rows move
-    /// there as [`RecordStore::maintain`] is called. Earlier releases refuse to open the store from
-    /// now on. Repeating the call costs nothing.
+    /// there as [`RecordStore::maintain`] is called. Repeating the call costs nothing.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
@@ -432,7 +431,7 @@ impl RecordStore {
     }
 
     /// Lets erasures patch the indexes of segment files instead of writing them anew, until the
-    /// store is closed. Releases up to 1.5.0 refuse to open a store that has such a patch.
+    /// store is closed.
     pub fn allow_patches(&self) {
         let folder = &self.inner.folder;
         folder.allows_patches.store(true, Ordering::Relaxed);

@@ -1,4 +1,4 @@
-//! Reads the sealed bundles of releases up to 1.1.0, which encrypted to the members' identity keys.
+//! Reads sealed bundles of the first format, which are encrypted to the members' identity keys.
 //! Nothing writes this format any more.
 //!
 //! ```text

@@ -40,8 +40,8 @@ pub enum Enrolment {
         /// The key that the person signs with.
         key: IdentityKey,
     },
-    /// A passkey of a rights panel member, in addition to their key file. Vaults of earlier builds
-    /// cannot decode this variant, and refuse it. A shard stores it as `Panel`, in a separate row.
+    /// A passkey of a rights panel member, in addition to their key file. A shard stores it as
+    /// `Panel`, in a separate row.
     PanelPasskey {
         /// The person's id.
         name: Name,

@@ -111,7 +111,7 @@ pub struct LoginDetails {
     /// The second within the label's minute. It is 30 if the error is more than 30 seconds.
     pub second: u8,
     /// By how many seconds the true time may differ, rounded up. It is 0 for an error of less than
-    /// half a second, and in the records of release 1.1.0.
+    /// half a second, and in stored records that state no error.
     pub error_seconds: u32,
 }
 

@@ -34,7 +34,7 @@ pub enum EndingKind {
     /// The account gave up the number of this record. No other number ends.
     Record(RecordId),
     /// The account confirmed the number with this tag, and it is not stored under this pseudonym.
-    /// Only edges of release 1.1.0 send this to another jurisdiction.
+    /// No edge sends this to another jurisdiction, but stored commands may have done so.
     ConfirmedElsewhere(NumberTag),
     /// The account confirmed a number under another pseudonym, which differs from the one with this
     /// tag. The tag is [`NumberTag::NONE`] if the two may be the same.

@@ -66,8 +66,7 @@ impl RetentionTerms {
     }
 }
 
-/// The last field is left out unless it is true, so that the terms of earlier releases keep their
-/// bytes.
+/// The last field is left out unless it is true, so that signed terms without it keep their bytes.
 impl Canonical for RetentionTerms {
     fn encode(&self, encoder: &mut Encoder) {
         self.ip.encode(encoder);

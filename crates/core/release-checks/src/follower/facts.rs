@@ -172,8 +172,7 @@ impl RequestHistory {
     /// is its order's leaf, which is folded elsewhere.
     ///
     /// Statements do not postpone the end, because notice to users may be stated years later.
-    /// Leaves logged after the end are ignored, although an earlier release of this program may
-    /// have folded them.
+    /// Leaves logged after the end are ignored, although a saved state may have folded them.
     pub(crate) fn was_answered_if_ended(
         &self,
         order: Option<LeafPlace>,

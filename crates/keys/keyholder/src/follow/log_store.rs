@@ -51,17 +51,17 @@ const WHOLE: &str = "log";
 /// complete state was last saved.
 const STEPS: &str = "log.steps";
 /// The prefix of the file with a follower's saved state. Earlier formats begin with the length of
-/// the log's origin. An earlier build reads this prefix as an impossibly large length, and so
-/// refuses the file.
+/// the log's origin. Read as a length, this prefix is impossibly large.
 const FORM: &[u8] = b"bailiwick log 2\n";
-/// The prefix of a follower's saved state from which ended requests have been dropped. Earlier
-/// builds refuse this prefix, which is intended: they would mistake those requests for new ones.
+/// The prefix of a follower's saved state from which ended requests have been dropped. A reader
+/// that does not know this prefix must refuse it, because it would mistake those requests for new
+/// ones.
 const FORM_WITH_ENDED: &[u8] = b"bailiwick log 3\n";
-/// The prefix of the saved state of a jurisdiction that has grown, which earlier builds refuse.
+/// The prefix of the saved state of a jurisdiction that has grown.
 const FORM_WITH_GROWTHS: &[u8] = b"bailiwick log 4\n";
-/// The prefix of the saved state of a log that has announced a theft, which earlier builds refuse.
+/// The prefix of the saved state of a log that has announced a theft.
 const FORM_WITH_THEFTS: &[u8] = b"bailiwick log 5\n";
-/// The prefix of the saved state of a log that has a retraction, which earlier builds refuse.
+/// The prefix of the saved state of a log that has a retraction.
 const FORM_WITH_RETRACTIONS: &[u8] = b"bailiwick log 6\n";
 /// The size that the file of appended checkpoints and leaves may reach before the follower's
 /// complete state is saved again. If that state is larger, its size is the limit instead.

@@ -42,8 +42,7 @@ use crate::intake::read_request;
 use crate::opened::was_answered;
 use crate::trust::{JurisdictionTrust, TrustFile};
 
-/// The format of receipts for auditors and authorities. Earlier releases wrote it for subjects,
-/// too.
+/// The format of receipts for auditors and authorities. A subject's stored receipt may have it too.
 pub const FORMAT: &str = "bailiwick-receipt-1";
 /// The format of receipts for subjects.
 pub const SUBJECT_FORMAT: &str = "bailiwick-receipt-2";

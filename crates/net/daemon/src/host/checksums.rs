@@ -1,9 +1,8 @@
 //! Checksums for the small files that a service keeps, whose formats have none.
 //!
 //! A checksum is the SHA-256 of the content, in an extended attribute. It is set before the file
-//! gets its name, so the two change together. A file without the attribute is not checked: an
-//! earlier release wrote it, a copy has dropped the attribute, or the file system has no
-//! attributes.
+//! gets its name, so the two change together. A file without the attribute is not checked: it was
+//! written without one, a copy has dropped the attribute, or the file system has no attributes.
 //!
 //! A list of key seeds changes in place, because a seed is erased by overwriting it with zeros.
 //! Such a file has a short checksum for each seed instead, from which an erased seed cannot be

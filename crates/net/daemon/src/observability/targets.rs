@@ -1,8 +1,8 @@
 //! The targets of log lines, which stay the same when code moves between crates.
 //!
 //! `tracing` uses a module's path as the target of its events. Operators name targets in
-//! `log.filter` and in their queries, so the targets of the first release remain in use:
-//! `bailiwick_node::..` and `bailiwick_cli::..`.
+//! `log.filter` and in their queries, so the targets have fixed names: `bailiwick_node::..` and
+//! `bailiwick_cli::..`.
 
 use std::io::{self, Write};
 
@@ -63,8 +63,8 @@ fn split_directive(directive: &str) -> (&str, &str) {
     directive.split_at(directive.find(['[', '=']).unwrap_or(directive.len()))
 }
 
-/// Wraps the writer of log messages. It replaces the module path in each line with the path from
-/// the first version of the program, which operators' queries rely on.
+/// Wraps the writer of log messages. It replaces the module path in each line with its fixed
+/// target, which operators' queries rely on.
 pub(super) struct StableTargets<W>(pub(super) W);
 
 impl<'a, W: MakeWriter<'a>> MakeWriter<'a> for StableTargets<W> {

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::files;
 
-/// The file format used when the order names only accounts. Earlier releases cannot read any other.
+/// The file format used when the order names only accounts.
 const FORMAT: &str = "bailiwick-accounts-1";
 /// The file format that also records the phone number or IP address by which a subject was found.
 const FOUND_FORMAT: &str = "bailiwick-accounts-2";

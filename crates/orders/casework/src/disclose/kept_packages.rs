@@ -36,7 +36,7 @@ pub fn line(package: &Path, kept: Duration) -> Option<PackageLine> {
     let manifest: Manifest = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
     let made_at = timestamp(std::fs::metadata(&path).ok()?.modified().ok()?);
 
-    // Packages from earlier releases do not have this file.
+    // A stored package may lack this file.
     let about: PackageDetails = std::fs::read(package.join(ABOUT))
         .ok()
         .and_then(|bytes| serde_json::from_slice(&bytes).ok())

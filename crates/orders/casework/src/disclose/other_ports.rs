@@ -1,7 +1,7 @@
 //! Removes from an answer the accounts that only shared an order's IP address.
 //!
-//! Intake has already left out those whose logins show other ports. The ports in records of earlier
-//! releases are known only once they are opened, and the authority must then learn nothing of them.
+//! Intake has already left out those whose logins show other ports. The ports in some stored
+//! records are known only once they are opened, and the authority must then learn nothing of them.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;

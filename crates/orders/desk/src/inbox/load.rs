@@ -170,7 +170,7 @@ impl Inbox {
     fn load_case(&mut self, id: Digest, mut case: Case) -> io::Result<()> {
         self.remove_file(id, UNWANTED)?;
 
-        // Earlier releases wrote no marks.
+        // A stored case may lack its marks.
         self.mark_unread(id, &case.unread_in())?;
 
         let sizes: Vec<u64> = (0..case.files.len())

@@ -1,5 +1,5 @@
 //! `bailiwick node renew`: makes a new TLS key on this machine, and asks the organisation for its
-//! certificate. It also gives a card of an earlier release the key to which bundles are encrypted.
+//! certificate. It also adds the key to which bundles are encrypted, if the card lacks it.
 //!
 //! The new key is added to the key file behind the one in use. A process takes the key that fits
 //! its certificate, so it changes over by itself when the bundle with the new certificate arrives.

@@ -190,7 +190,7 @@ fn check_approval(text: &str) -> Result<(), Failure> {
 }
 
 /// Adds the written reason for an objection to a checklist text. If there is none, asks for it, or
-/// only warns if it cannot ask: programs written for earlier releases give no reason.
+/// only warns if it cannot ask.
 ///
 /// # Errors
 /// [`Failure`] when the reason is too long, or the reviewer leaves without giving one.

@@ -13,9 +13,9 @@
 //! every other time     1   incarnation   the node's number
 //! ```
 //!
-//! Members of groups created by earlier releases keep their node numbers as ids. A node stores its
-//! member id next to its vote, and makes it durable before telling any other node. Operators see
-//! only node numbers.
+//! In a stored group, members may have their node numbers as ids. A node stores its member id next
+//! to its vote, and makes it durable before telling any other node. Operators see only node
+//! numbers.
 //!
 //! Two alternatives were rejected. If the leader assigned ids, as openraft advises, a node would
 //! have to learn its id before it could open its log. And a node cannot get a new node number,

@@ -2,8 +2,7 @@
 //! loaded it.
 //!
 //! A store that has files of its own sends those as they are (`file_sender`), and only its other
-//! rows go through a temporary file. Any other store sends all its rows that way, which earlier
-//! releases understand too: no store has files before all vaults have been upgraded.
+//! rows go through a temporary file. Any other store sends all its rows that way.
 //!
 //! Loading many rows takes long, and a failure restarts it. So the sender retries a busy member,
 //! and keeps waiting if the connection breaks during the load.

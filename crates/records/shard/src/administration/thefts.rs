@@ -94,7 +94,7 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
 }
 
 /// Logs the markers that the home group's log lacks, by which approvers learn of thefts. That
-/// includes the thefts that were declared under an earlier release.
+/// includes the thefts that were stored without a marker.
 fn log_markers(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::DoubtfulRecords)? {
         return Ok(());
@@ -124,7 +124,7 @@ fn keep_declaration(
 }
 
 /// Keeps the signature of an accepted declaration, so that edges can verify it. Operators can thus
-/// also sign a theft again that an earlier release has stored without signatures.
+/// also sign a theft again that was stored without signatures.
 pub(super) fn keep_signature(
     machine: &mut Machine<'_>,
     theft: &Theft,

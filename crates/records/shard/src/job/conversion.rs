@@ -1,7 +1,7 @@
 //! Converts a command from the Raft log into its [`Job`].
 //!
-//! An earlier build rejects content that it cannot read in a variant that it knows. This build must
-//! reject the same content with the same outcome, so the order of the checks matters:
+//! A stored log may have a command that was rejected because its content could not be read. A
+//! replay must reject it with the same outcome, so the order of the checks matters:
 //!
 //! 1. [`CommandBody::is_unreadable_by_earlier_builds`] applies before the shard's state is read.
 //! 2. [`check_content`] applies after a retry has been recognised and the signature verified.
@@ -32,8 +32,8 @@ impl CommandBody {
     }
 
     /// Returns whether the command carries a search, or a statement or panel decision signed with a
-    /// passkey, in a variant that predates them. Earlier builds cannot decode such a command and
-    /// reject it before any other check, so this build must do the same.
+    /// passkey, in a variant that predates them. In a stored log, such a command was rejected
+    /// before any other check, so a replay must do the same.
     pub(crate) fn is_unreadable_by_earlier_builds(&self) -> bool {
         let is_search = |request: &DisclosureRequest| request.purpose == Purpose::Search;
         match self {

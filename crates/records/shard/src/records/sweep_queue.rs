@@ -9,8 +9,8 @@
 //! The row stands under the hour of its oldest record, and moves on as the sweep deletes them. A
 //! sweep thus rewrites each block's manifest only once. The position only makes the key unique.
 //!
-//! A period of an earlier release has no queue until a sweep has read all its records once. The
-//! same goes for a lasting period, which is normally never swept.
+//! A period that was stored without a queue has none until a sweep has read all its records once.
+//! The same goes for a lasting period, which is normally never swept.
 //!
 //! # Security
 //! A row has no subject, id or token, and no time more exact than the hour. It also lists the
@@ -169,7 +169,7 @@ pub(crate) fn begin_pass(machine: &mut Machine<'_>, period: u32) -> Result<(), S
 
 /// Deletes the queue of a period that is dropped as a whole.
 pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
-    // Replicas compare a checksum of their writes, and earlier releases write nothing here.
+    // Replicas compare a checksum of their writes, and stored logs replay without a write here.
     if load(machine.reader(), period)?.is_some() {
         machine.store.delete(SWEEP_QUEUES, &period.to_be_bytes())?;
         machine.store.drop_table(sweep_queue(period))?;

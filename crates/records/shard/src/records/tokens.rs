@@ -154,8 +154,8 @@ pub(crate) fn erase(
     for (key, removed) in removed {
         let before = count(machine.reader(), period, &key)?;
 
-        // Earlier versions store no rows for late addresses. Write nothing in that case, to match
-        // replicas of earlier builds.
+        // Earlier command versions store no rows for late addresses, so their replay must write
+        // nothing.
         if key[0] == LATE && before == 0 {
             continue;
         }
@@ -172,7 +172,7 @@ pub(crate) fn erase(
 }
 
 /// Drops the token tables of a period whose records are gone. If no record had a token, it writes
-/// nothing. Replicas compare their changes, and those of earlier builds write nothing here.
+/// nothing. Replicas compare their changes, and stored logs replay without a write here.
 pub(crate) fn forget(machine: &mut Machine<'_>, period: u32) -> Result<(), StoreError> {
     for table in [tokens(period), token_sessions(period)] {
         if !machine.store.scan_prefix(table, &[], 1)?.is_empty() {

@@ -72,7 +72,7 @@ pub(crate) fn store_note(
         IntakeNote::FurtherPart if is_further_part => {
             further_parts::mark(machine, &id.0, Some(request))?;
         }
-        // Replicas of earlier builds take this note for a file that does not decode.
+        // In a stored log, this note counts as a file that does not decode.
         IntakeNote::FurtherPart => return Err(RequestRejection::Files.into()),
     }
 

@@ -56,7 +56,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
 }
 
 /// Updates an approved request's state from its members' releases and refusals. `may_fail` is false
-/// where the result must match earlier builds, which have no `Failed` state.
+/// where a stored command predates the state `Failed`.
 pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], may_fail: bool) {
     let released = |role: Role| {
         row.releases

@@ -102,7 +102,7 @@ pub(crate) fn erase_subject(
 /// The time up to which a deletion erases an account's records.
 #[derive(Clone, Copy)]
 pub(crate) enum DeletedAt {
-    /// The end of this minute, as edges of earlier releases report it.
+    /// The end of this minute, as stored commands may state it.
     Minute(Minute),
     /// The time that the backend has stated.
     Stated(EventTime),

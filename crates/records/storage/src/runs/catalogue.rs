@@ -8,8 +8,8 @@
 //! 2 | kind u16 | period u32 | run u32 | segment u32        Description | PatchedIndex?
 //! ```
 //! Integers in keys are big-endian. Runs are numbered from the oldest. A store without a layout has
-//! no catalogue, and earlier releases can open it. A `PatchedIndex` is written together with the
-//! table [`PATCHES`](crate::pieces::PATCHES), which makes releases without patches refuse the file.
+//! no catalogue. A `PatchedIndex` is written together with the table
+//! [`PATCHES`](crate::pieces::PATCHES), which makes releases without patches refuse the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

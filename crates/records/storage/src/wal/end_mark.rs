@@ -3,8 +3,8 @@
 //!
 //! The mark is written after each batch is synced and before it is acknowledged, but it is synced
 //! only when the log opens or closes. It is therefore exact after a clean stop and after a killed
-//! process. After a power cut it may be too early, and proves only that the log once reached it.
-//! Earlier releases ignore the mark, so it is also too early after one of them has used the log.
+//! process. After a power cut it may be too early, and proves only that the log once reached it. It
+//! is also too early if the log was last written without updating it.
 //!
 //! ```text
 //! mark  = segment u64 | offset u64 | boot u64 | closed u8 | state u8 | crc u32     little-endian
@@ -38,7 +38,7 @@ pub enum LogEnd {
     Lost,
 }
 
-/// The states in the order of their codes. Earlier releases read an unknown code as uncertain.
+/// The states in the order of their codes.
 const STATES: [LogEnd; 4] = [
     LogEnd::Intact,
     LogEnd::Uncertain,

@@ -9,11 +9,11 @@ use super::{Wal, WalOptions, segment_path};
 use crate::damage::is_loss;
 use crate::disk::Disk;
 
-/// The suffix of the files that say that a log was damaged. Release 1.1.0 gave it to the segments
-/// of such a log, and began an empty one.
+/// The suffix of the files that say that a log was damaged. A stored folder may also have it on the
+/// segments of such a log, beside an empty one.
 pub const SET_ASIDE: &str = ".damaged";
-/// The name of an empty file that release 1.1.0 kept while it renamed the segments. The remaining
-/// ones could otherwise pass for a whole log after a crash.
+/// The name of an empty file that marks an interrupted renaming of the segments in a stored folder.
+/// The remaining ones could otherwise pass for a whole log after a crash.
 pub(super) const SETTING_ASIDE: &str = "unfinished.damaged";
 /// The number of bytes that a scrub holds in memory, unless a record is longer.
 const SCRUB_BYTES: u64 = 1 << 20;

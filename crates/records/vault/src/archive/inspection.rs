@@ -53,7 +53,7 @@ pub(super) struct Defect {
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     pub(super) defect: Option<Defect>,
-    /// Whether an earlier leader's object has no receipt, as those of earlier releases do not.
+    /// Whether an earlier leader's object has no receipt.
     pub(super) lacks_receipts: bool,
     /// Whether the target lists no digest for some object.
     pub(super) needs_reading: bool,

@@ -15,8 +15,8 @@ use super::{Code, account, both, fault, instant};
 /// A validated statement that an account was deleted. `Debug` hides the account.
 #[non_exhaustive]
 pub struct NormalisedDeletion {
-    /// Every spelling under which the account may have records, zeroed on drop. The first release
-    /// stored ids without normalising them.
+    /// Every spelling under which the account may have records, zeroed on drop. Stored records may
+    /// have an id that was not normalised.
     pub spellings: Zeroizing<Vec<String>>,
     /// The minute in which the account was deleted.
     pub minute: Minute,

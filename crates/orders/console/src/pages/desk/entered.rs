@@ -187,7 +187,7 @@ pub(super) async fn take_over(
     let path = format!("/v1/arrivals/{id}/takeover");
     let PlanReply { requests } = visit.post(&path, &Nothing {}).await?;
     if requests.is_empty() {
-        // The desk has only stopped them, because an earlier release has not kept what was asked
+        // The desk has only stopped them, because their entries were stored without what was asked
         // for.
         let form = visit.console.address(&format!("/orders/{id}"));
         return Ok(Redirect::to(&form).into_response());

@@ -35,7 +35,7 @@ pub(super) struct Confirmation {
     pub(super) period: u32,
     pub(super) position: Position,
     /// The keyed hash of the record's phone number and the time at which the account stopped using
-    /// it, or `None` if an earlier build stored the record without them.
+    /// it, or `None` if the record was stored without them.
     pub(super) stored: Option<NumberRow>,
     rank: Rank,
     /// The key that sorts the records of one minute.

@@ -2,8 +2,7 @@
 //! another: the other letter case of a UUID, or another pseudonym key
 //! (docs/explanation/cryptography.md section 15).
 //!
-//! Edges of release 1.1.0 also asked this about numbers of other jurisdictions, and the Raft logs
-//! have those commands.
+//! Stored Raft logs also have commands that ask this about numbers of other jurisdictions.
 
 use bailiwick_envelope::ending::{Ending, Successor};
 use bailiwick_envelope::numbers::NumberTag;
