@@ -327,6 +327,8 @@ fn store_records(
     let mut lookups = known.look_up(machine.reader(), &block.records)?;
 
     for (index, record) in (0_u16..).zip(&block.records) {
+        let rank = rank_of(index);
+
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
         let is_erased = erased[usize::from(index)];
         if is_erased {
@@ -334,7 +336,9 @@ fn store_records(
             if !late.contains(&index) {
                 continue;
             }
-        } else if let Some(stored) = known.find(machine.reader(), index, record, &mut lookups)? {
+        } else if let Some(stored) =
+            known.find(machine.reader(), index, record, rank, &mut lookups)?
+        {
             duplicates.push(match stored {
                 StoredId::Same => index,
                 StoredId::Other => index | CONFLICT,
@@ -348,7 +352,6 @@ fn store_records(
             index,
         };
         let place = known.encode_place(position);
-        let rank = rank_of(index);
         let subject_key = subject_key(&record.subject, record.minute, record.category, position);
 
         // The order of the rows must not change, because replicas of different releases compare a

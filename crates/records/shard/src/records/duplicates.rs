@@ -8,24 +8,26 @@
 //!
 //! The id of a retracted record is free, so that the true record can have it.
 //!
-//! A record with a known id is a duplicate only if its content is the same. The vault compares the
-//! keyed tags that edges send with
-//! [`CommandBody::AppendRecords`](crate::CommandBody::AppendRecords). For records without a tag, it
-//! compares the labels.
+//! A record with a known id is a duplicate only if it has the same subject, kind and exact time,
+//! which the vault sees from the labels and the ranks. Edges up to 1.7.0 can also send keyed tags of
+//! the content. If both records have one, the vault compares those instead.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::block::BorrowedRecord;
+use bailiwick_envelope::rank::Rank;
 use bailiwick_types::Minute;
 use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::blocks::MINUTE_LEAD;
 use super::retracted::Retracted;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::period as period_row;
 use crate::machine::Stop;
 use crate::rejection::BlockRejection;
 use crate::state::rows::{corrupt, statistics};
-use crate::state::tables::{Position, record_ids, records};
+use crate::state::tables::{Position, record_ids, records, subject_key, subjects};
 
 /// The length of a record's content tag in bytes. A tag of zeros means that there is none.
 pub const CONTENT_BYTES: usize = 4;
@@ -210,6 +212,7 @@ impl<'a> KnownIds<'a> {
         store: &dyn ReadStore,
         index: u16,
         record: &BorrowedRecord<'_>,
+        rank: Rank,
         lookups: &mut Lookups,
     ) -> Result<Option<StoredId>, StoreError> {
         let mut stored = lookups.stored.remove(&index);
@@ -220,7 +223,7 @@ impl<'a> KnownIds<'a> {
             stored = Some((self.period, value));
         }
         stored
-            .map(|(period, value)| self.compare(store, period, &value, index, record))
+            .map(|(period, value)| self.compare(store, period, &value, index, record, rank))
             .transpose()
     }
 
@@ -247,6 +250,7 @@ impl<'a> KnownIds<'a> {
         value: &[u8],
         index: u16,
         record: &BorrowedRecord<'_>,
+        rank: Rank,
     ) -> Result<StoredId, StoreError> {
         let meaning = |is_same| {
             if is_same {
@@ -278,7 +282,16 @@ impl<'a> KnownIds<'a> {
 
         let stored = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
         let label = |record: &BorrowedRecord<'_>| (record.subject, record.category, record.minute);
-        Ok(meaning(label(&stored) == label(record)))
+        if label(&stored) != label(record) {
+            return Ok(StoredId::Other);
+        }
+
+        let position = Position::from_key_tail(position).ok_or_else(|| corrupt(table))?;
+        let key = subject_key(&stored.subject, stored.minute, stored.category, position);
+        let stored_rank = Rank::from_bytes(&store.get(subjects(period), &key)?.unwrap_or_default());
+        let is_other_time = stored_rank.compare(rank).is_some_and(Ordering::is_ne)
+            && has_feature(store, Feature::RankedDuplicates)?;
+        Ok(meaning(!is_other_time))
     }
 }
 

@@ -757,3 +757,50 @@ fn an_earlier_custody_ends_only_the_numbers_from_the_time_when_it_kept_the_count
         assert_eq!(body.version(), Feature::EarlierCustodies.version());
     }
 }
+
+#[test]
+fn a_reused_id_hides_no_record_with_another_exact_time() {
+    let at = time(1, 20_000);
+    for (is_ranked_version, time, tag, is_conflict) in [
+        (true, at, 0, false),
+        (true, Timestamp(at.0 + 1), 0, true),
+        (true, Timestamp(at.0 + 1_000_000), 0, true),
+        // The stored record has the tag of an earlier release's edge.
+        (true, at, 7, false),
+        (true, Timestamp(at.0 + 1), 7, true),
+        (false, Timestamp(at.0 + 1), 0, false),
+    ] {
+        let mut world = World::governed();
+        if is_ranked_version {
+            world.adopt();
+        } else {
+            world.adopt_version(version_before(Feature::RankedDuplicates));
+        }
+
+        let mut send = |session: u8, time: Timestamp, tag: u8| {
+            let session = world.open("edge-1", session);
+            let record = SealedRecord {
+                record: id(at),
+                ..world.record(1, at.minute())
+            };
+            let body = CommandBody::AppendRanked {
+                block: session.block(world.now, vec![record]).to_wire().into(),
+                contents: vec![tag; 4].into(),
+                numbers: Vec::new(),
+                ranks: vec![event_time(time).rank],
+            };
+            match world.by("edge-1", body) {
+                Outcome::BlockStored(stored) => stored.split(),
+                other => panic!("{other:?}"),
+            }
+        };
+
+        assert_eq!(send(100, at, tag), (vec![], vec![]));
+        let (duplicates, conflicts) = send(101, time, 0);
+        assert_eq!(
+            (duplicates.len(), conflicts.len()),
+            (usize::from(!is_conflict), usize::from(is_conflict)),
+            "{time}, stored with the tag {tag}"
+        );
+    }
+}
