@@ -161,7 +161,7 @@ fn has_ended_before(end: NumberEnd, window: Minute) -> bool {
 
 /// Keeps one record of each confirmation among one account's sorted `numbers`. A number is stored
 /// twice if it is imported again before the keys of its first record are destroyed, or sent again
-/// after a retraction or its account's deletion.
+/// without its id, after a retraction, or after its account's deletion.
 fn remove_copies(
     numbers: &mut Vec<Number<'_>>,
     carried_into: impl Fn(&OpenedRecord) -> Option<Minute>,
@@ -181,9 +181,8 @@ fn remove_copies(
     };
 
     numbers.dedup_by(|(record, phone), (kept, kept_phone)| {
-        let is_copy = record.label.sid != kept.label.sid
-            && phone.digits == kept_phone.digits
-            && phone.confirmed_at == kept_phone.confirmed_at;
+        let is_copy =
+            phone.digits == kept_phone.digits && phone.confirmed_at == kept_phone.confirmed_at;
         if is_copy && is_preferred(record, kept) {
             *kept = *record;
         }
@@ -475,6 +474,13 @@ mod tests {
                 assert_eq!(shown, [span(from, end)], "{records:?}");
             }
         }
+    }
+
+    /// A retry without an id usually reaches the same session.
+    #[test]
+    fn a_copy_in_the_same_session_is_shown_once() {
+        let records = [("1", 300, 5, NumberEnd::Open); 2];
+        assert_eq!(shown(&records), [(0, span(5, NumberEnd::Open))]);
     }
 
     /// A search finds the account through such a copy, so its logins must not stand alone.
