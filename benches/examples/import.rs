@@ -20,6 +20,7 @@ use anyhow::{Context, ensure};
 use bailiwick_benches::goal::median;
 use bailiwick_benches::measured::measured_with;
 use bailiwick_client::now;
+use bailiwick_daemon::files::optional;
 use bailiwick_devcluster::layout::{BACKEND, JURISDICTIONS};
 use bailiwick_devcluster::ports::Ports;
 use bailiwick_devcluster::stage::Stage;
@@ -134,6 +135,9 @@ impl Importer {
         let file = self.folder.join("rows.csv");
         let log = self.folder.join("import.log");
         write_rows(&file, rows).context("write the rows")?;
+
+        // The salt of the last round's file would stop the import of other numbers under its name.
+        optional(std::fs::remove_file(self.folder.join("rows.csv.salt")))?;
 
         let started_at = Instant::now();
         let process = Command::new(&self.binary)

@@ -210,13 +210,13 @@ groups:
         expr: sum(increase(bailiwick_edge_records_without_id_total[1h])) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "a backend sends concealed records without an id, so each retry stores them again"
+          summary: "a backend sends records without an id, so each retry stores them again"
           runbook_url: docs/runbooks.md#alert-BailiwickRecordsWithoutId
       - alert: BailiwickEndingsUnusable
         expr: sum(increase(bailiwick_edge_unusable_endings_total[1h])) > 0
         labels: {severity: ticket}
         annotations:
-          summary: "the edges have refused endings that name a number's digits, so those numbers are still on record"
+          summary: "a backend's endings name only a number's digits, so those numbers stay on record with a doubtful end"
           runbook_url: docs/runbooks.md#alert-BailiwickEndingsUnusable
       - alert: BailiwickOutboxDamaged
         expr: time() - (bailiwick_edge_outbox_damage_timestamp_seconds != 0) < 86400
@@ -230,12 +230,6 @@ groups:
         annotations:
           summary: "backends send far more changes of the kind {{ $labels.kind }} than they did in the last week"
           runbook_url: docs/runbooks.md#alert-BailiwickUnusualAccountChanges
-      - alert: BailiwickRecordsGuessed
-        expr: increase(bailiwick_edge_guesses_total[1h]) > 0
-        labels: {severity: page}
-        annotations:
-          summary: "a backend sends {{ $labels.instance }} records that look like guesses of a stored number or address"
-          runbook_url: docs/runbooks.md#alert-BailiwickRecordsGuessed
       - alert: BailiwickRecordsContradicted
         expr: increase(bailiwick_edge_contradictions_total[1h]) > 0
         labels: {severity: page}

@@ -800,7 +800,7 @@ tests:
           - exp_labels:
               severity: 'ticket'
             exp_annotations:
-              summary: "the edges have refused endings that name a number's digits, so those numbers are still on record"
+              summary: "a backend's endings name only a number's digits, so those numbers stay on record with a doubtful end"
               runbook_url: docs/runbooks.md#alert-BailiwickEndingsUnusable
       - alertname: BailiwickEndingsUnusable
         eval_time: 80m
@@ -834,7 +834,7 @@ tests:
           - exp_labels:
               severity: 'ticket'
             exp_annotations:
-              summary: 'a backend sends concealed records without an id, so each retry stores them again'
+              summary: 'a backend sends records without an id, so each retry stores them again'
               runbook_url: docs/runbooks.md#alert-BailiwickRecordsWithoutId
       - alertname: BailiwickRecordsWithoutId
         eval_time: 80m
@@ -922,31 +922,6 @@ tests:
     alert_rule_test:
       - alertname: BailiwickUnusualAccountChanges
         eval_time: 2h
-        exp_alerts: []
-  - name: RecordsGuessed fires
-    interval: 1m
-    input_series:
-      - series: 'bailiwick_edge_guesses_total{instance="edge-1:7481",job="bailiwick-edge"}'
-        values: '0 0 992x20'
-    alert_rule_test:
-      - alertname: BailiwickRecordsGuessed
-        eval_time: 10m
-        exp_alerts:
-          - exp_labels:
-              instance: 'edge-1:7481'
-              job: 'bailiwick-edge'
-              severity: 'page'
-            exp_annotations:
-              summary: 'a backend sends edge-1:7481 records that look like guesses of a stored number or address'
-              runbook_url: docs/runbooks.md#alert-BailiwickRecordsGuessed
-  - name: RecordsGuessed is quiet without new guesses
-    interval: 1m
-    input_series:
-      - series: 'bailiwick_edge_guesses_total{instance="edge-1:7481",job="bailiwick-edge"}'
-        values: '992x20'
-    alert_rule_test:
-      - alertname: BailiwickRecordsGuessed
-        eval_time: 10m
         exp_alerts: []
   - name: OutboxDamaged fires
     interval: 5m

@@ -691,8 +691,16 @@ pub fn inside(window: Window, minutes: u64) -> String {
     Timestamp::from_seconds(at.seconds()).to_string()
 }
 
+/// Returns an id that only these values have, so that a test can build and send a record again.
+fn id_of(values: &[&str]) -> String {
+    let hash = bailiwick_envelope::sha256(values.join("\0").as_bytes());
+    let id = bailiwick_types::RecordId(std::array::from_fn(|byte| hash.0[byte]));
+    bailiwick_client::normalise::format_record_id(&id)
+}
+
 /// Builds an IP address record.
 pub fn ip(account: &str, residence: &str, address: &str, port: u32, at: &str) -> RecordInput {
+    let id = id_of(&[account, residence, address, &port.to_string(), at]);
     let ip = IpInput {
         address: address.to_owned(),
         port: Some(port),
@@ -705,7 +713,7 @@ pub fn ip(account: &str, residence: &str, address: &str, port: u32, at: &str) ->
     let account = account.to_owned();
     let residence = Some(residence.to_owned());
     RecordInput {
-        id: None,
+        id: Some(id),
         account,
         residence,
         phone: None,
@@ -715,6 +723,7 @@ pub fn ip(account: &str, residence: &str, address: &str, port: u32, at: &str) ->
 
 /// Builds a phone number record.
 pub fn phone(account: &str, residence: &str, number: &str, at: &str) -> RecordInput {
+    let id = id_of(&[account, residence, number, at]);
     let phone = PhoneInput {
         number: number.to_owned(),
         confirmed_at: at.to_owned(),
@@ -722,7 +731,7 @@ pub fn phone(account: &str, residence: &str, number: &str, at: &str) -> RecordIn
     let account = account.to_owned();
     let residence = Some(residence.to_owned());
     RecordInput {
-        id: None,
+        id: Some(id),
         account,
         residence,
         phone: Some(phone),

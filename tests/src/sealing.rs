@@ -10,6 +10,7 @@ use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession}
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::Cluster;
 use bailiwick_client::certificates::read_certificates;
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{EDGE, INTAKE, OPERATOR, name};
 use bailiwick_devcluster::stage::home;
@@ -125,6 +126,42 @@ impl ActingEdge {
         ensure!(stored.duplicates.is_empty(), "records were stored before");
         Ok(())
     }
+}
+
+/// Returns the call that stores one block whose records have no tags.
+pub fn untagged(shard: ShardId, block: &SealedBlock) -> AppendBlocks {
+    let contents = [0_u8; 4].repeat(block.records.len());
+    let block = TaggedBlock::new(block.to_wire().into(), contents.into(), &[], &[]);
+    AppendBlocks::new(shard, vec![block])
+}
+
+/// Appends blocks as the edge `reach`, and returns how many of their records were already stored.
+///
+/// # Errors
+/// Fails if a block is refused, or the cluster does not answer.
+pub async fn append(reach: &Cluster, message: &AppendBlocks) -> Result<usize, CallFailure> {
+    let results = reach
+        .send(message.shard, calls::APPEND_BLOCKS, message)
+        .await?;
+    results
+        .into_iter()
+        .map(|result| {
+            let stored = result.map_err(CallFailure::Refused)?;
+            Ok(stored.duplicates.len() + stored.conflicts.len())
+        })
+        .sum()
+}
+
+/// Appends blocks whose records must all be new.
+///
+/// # Errors
+/// Fails as [`append`] does, and if a record was already stored.
+pub async fn append_new(reach: &Cluster, message: &AppendBlocks) -> anyhow::Result<()> {
+    ensure!(
+        append(reach, message).await? == 0,
+        "records were stored before"
+    );
+    Ok(())
 }
 
 /// An open session of an [`ActingEdge`].

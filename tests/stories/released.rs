@@ -361,16 +361,24 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
 
     released.done(AUDITOR, &["receipt", "verify", "receipt-delivered"])?;
 
-    // The release froze US. Most records have no id, so the edge must derive the same ones.
+    // The release froze US.
     let unfreeze = ["operator", "unfreeze", "US", "--reason", "a test", "--yes"];
     released.done(OPERATOR, &unfreeze)?;
 
-    let records = lines(&released.text("records.ndjson")?)?;
-    let import = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
-    ensure!(import["duplicate"] == records.len(), "{import}");
+    let count = || anyhow::Ok(released.leading()?.values().sum::<u64>());
+    ensure!(count()? == record_count, "{:?}", released.leading()?);
 
-    let counts = released.leading()?;
-    ensure!(counts.values().sum::<u64>() == record_count, "{counts:?}");
+    // The release derived ids from the values, so a second import recognises only the records with
+    // their own.
+    let records = lines(&released.text("records.ndjson")?)?;
+    let copies = records
+        .iter()
+        .filter(|record| record["id"].is_null())
+        .count();
+    let import = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
+    ensure!(import["stored"] == copies, "{import}");
+    ensure!(import["duplicate"] == records.len() - copies, "{import}");
+    ensure!(count()? == record_count + copies as u64);
 
     // The workflow committee has approved this request, and one of its decisions is a passkey's.
     released.approve(&released.id("waiting")?, &["dora", "emil"])?;

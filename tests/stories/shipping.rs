@@ -112,6 +112,7 @@ fn first_call(cluster: &Running) -> anyhow::Result<()> {
 
 async fn one_bad_line(cluster: &Running) -> anyhow::Result<()> {
     let good = login("line-1", "DE", &inside(window(), 3));
+    let good = with_id(&good, "0e3f5a1c-9d2b-4c6e-8f70-123456789abc");
     let bad = good.replacen('{', r#"{"host":"web-1","#, 1);
     let (status, answer) = ingest(cluster, &format!("{bad}\n{good}\n")).await?;
     ensure!(status == 200 && answer["stored"] == 1, "{answer}");
@@ -140,7 +141,8 @@ async fn one_bad_line(cluster: &Running) -> anyhow::Result<()> {
 
 /// A proxy hides the clients' addresses, so every login is refused until that is corrected.
 async fn dead_feed(cluster: &Running) -> anyhow::Result<()> {
-    let good = login("line-1", "DE", &inside(window(), 3)) + "\n";
+    let good = login("line-2", "DE", &inside(window(), 3));
+    let good = with_id(&good, "0e3f5a1c-9d2b-4c6e-8f70-123456789abd") + "\n";
     let hidden = good.replace("192.0.2.5", "10.0.0.1");
     let line =
         "edge-1: most recent records of backend-1 are refused (field ip.address, code private)";

@@ -113,11 +113,6 @@ class Cluster:
         self.edge.start()
         self.edge.wait_until(lambda: fetch(self.port + 61, "/readyz") is not None)
 
-    def conceal_numbers(self) -> None:
-        """Changes the second edge's configuration, for its next start."""
-        path = self.data / "edge-2/edge.toml"
-        path.write_text("conceal_numbers = true\n" + path.read_text())
-
     def run(self, person: str, *arguments: object) -> str:
         command = [self.program, "--profile", self.data / f"profiles/{person}.toml", *map(str, arguments)]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, stdin=subprocess.DEVNULL)

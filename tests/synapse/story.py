@@ -327,7 +327,7 @@ def tell_story(stack: ExitStack, folder: Path, options: argparse.Namespace) -> N
     ban = users.ban(None, "administrator")
     users.play(*daily, ban, users.ban("suspend", "user"), users.leave)
 
-    step("The edge is down, Synapse restarts, and the edge begins to conceal numbers")
+    step("The edge is down, and Synapse restarts")
     cluster.edge.stop(at_once=True)
     # A locked user can make no request, but a bridge can for that user.
     users.play(*daily, users.ban("shadow_ban", "user"), users.ban("lock", "bridge"), users.leave_after_pardon)
@@ -336,7 +336,6 @@ def tell_story(stack: ExitStack, folder: Path, options: argparse.Namespace) -> N
     wait_until("a failed call is counted", lambda: synapse.metric("failed_calls_total"))
     assert synapse.metric('queue_length{kind="deletion"}') >= 1
     synapse.stop()
-    cluster.conceal_numbers()
     cluster.edge.start()
     synapse.start(cluster.settings)
     users.keep_clients_open()

@@ -5,7 +5,6 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
-use crate::concealment::is_unrepeatable;
 use crate::generator::{Event, Route, Story};
 use crate::import;
 use crate::random::Random;
@@ -69,8 +68,7 @@ impl Backend<'_> {
 
     /// Sends events on one of the routes.
     pub(crate) fn send(&mut self, events: &[Event]) -> Result<()> {
-        let mut batch: Vec<&Event> = events.iter().collect();
-        batch.retain(|event| !is_unrepeatable(&self.story.world, event));
+        let batch: Vec<&Event> = events.iter().collect();
         if batch.is_empty() {
             return Ok(());
         }
@@ -103,7 +101,7 @@ impl Backend<'_> {
         }
 
         for (event, reason) in refusals {
-            if world.conceals_numbers && event.body["phone"].is_object() {
+            if event.body["phone"].is_object() {
                 world.accounts[event.account]
                     .unmatched_reports
                     .push(event.at);
@@ -155,7 +153,6 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     let account = &world.accounts[event.account];
     let is_too_old = |place, at| world.is_past_retention(place, at, Stage::Orders);
     match reason {
-        "concealed" => world.conceals_numbers && event.body["number"].is_string(),
         "erased" => may_be_erased(world, event),
         "past_retention" if event.body["ip"].is_object() => ["DE", "FR"]
             .into_iter()
@@ -183,7 +180,7 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
 /// Returns the code of an error that the manual allows for valid events, or else the whole error.
 fn reason(error: &Value) -> String {
     match error["code"].as_str() {
-        Some(code @ ("erased" | "past_retention" | "over_budget" | "concealed")) => code.to_owned(),
+        Some(code @ ("erased" | "past_retention" | "over_budget")) => code.to_owned(),
         _ => error.to_string(),
     }
 }

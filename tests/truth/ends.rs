@@ -131,15 +131,12 @@ pub(crate) fn ends_so(
                 && may_be_doubted(world, account, holding, cause, at)
         }
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
-        // Only the opened records show whether a number differs from the next, if one of them is
-        // concealed.
+        // Only the opened records show whether a number differs from the next.
         (End::Between(ended, _), StatedEnd::AtLeast(at))
-            if world.conceals(account)
-                && next.is_some_and(|next| {
-                    (next.start(), next.place) == (ended, holding.place)
-                        && !(holding.is_tagged && next.is_tagged)
-                        && !(next.overlaps(order.window) && world.must_keep_holding(account, next))
-                }) =>
+            if next.is_some_and(|next| {
+                (next.start(), next.place) == (ended, holding.place)
+                    && !(next.overlaps(order.window) && world.must_keep_holding(account, next))
+            }) =>
         {
             minute(ended) == at
         }
@@ -190,7 +187,7 @@ fn may_be_doubted(
         && world.proof_of_move(account, holding).is_none();
     let mut holdings = account.holdings.iter();
     match cause {
-        // An ending of a replaced number can seem to concern a concealed one, also while it waits.
+        // An ending of a replaced number can seem to concern the next one, also while it waits.
         Doubt::Unconfirmed => {
             is_in(&account.endings_over_budget)
                 && (is_end || is_after_move || is_in(&account.unmatched_reports))

@@ -142,7 +142,6 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
                 now,
                 pause: timeline::pause(seed),
                 searches_abroad,
-                conceals_numbers: false,
                 awaits_country: false,
                 lost_at: None,
                 retractions: Vec::new(),

@@ -35,11 +35,7 @@ const ENDING_COLUMNS: &[Column] = &[
     ("ended_at", "/ended_at"),
 ];
 /// Words of the reasons in a file of refused rows, and the codes that the edge has for them.
-const REASONS: [(&str, &str); 3] = [
-    ("conceals", "concealed"),
-    ("retention", "past_retention"),
-    ("budget", "over_budget"),
-];
+const REASONS: [(&str, &str); 2] = [("retention", "past_retention"), ("budget", "over_budget")];
 
 /// Returns whether the tables have columns for all of an event's fields.
 pub(crate) fn fits_a_row(event: &Event) -> bool {
@@ -63,15 +59,11 @@ pub(crate) fn send<'a>(
         (Route::Endings, ENDING_COLUMNS, "--endings"),
     ] {
         // An import only counts the rows of deleted accounts. The model must know whether a
-        // concealed number is among them, so each such number gets a file of its own.
+        // number is among them, so each such number gets a file of its own.
         let (single, others): (Vec<&Event>, Vec<&Event>) = batch
             .iter()
             .filter(|event| event.route == route)
-            .partition(|event| {
-                world.conceals_numbers
-                    && event.body["phone"].is_object()
-                    && may_be_erased(world, event)
-            });
+            .partition(|event| event.body["phone"].is_object() && may_be_erased(world, event));
 
         let mut files: Vec<&[&Event]> = single.chunks(1).collect();
         if !others.is_empty() {

@@ -12,7 +12,6 @@ mod cells;
 mod clerk;
 mod clock;
 mod cluster;
-mod collisions;
 mod concealment;
 mod court;
 mod damage;
@@ -154,8 +153,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     );
 
     if (first_seed, wanted) == (1, None) {
-        let mut met: Vec<Limit> = count(&total.limits).into_keys().collect();
-        met.retain(|limit| *limit != Limit::TaggedTwins);
+        let met: Vec<Limit> = count(&total.limits).into_keys().collect();
         let known = [
             Limit::NumberAfterMove,
             Limit::FormerHolder,
@@ -232,14 +230,7 @@ impl Run {
         let has_backlog = self.seed % 8 == 4;
         floods[0].1 += usize::from(has_backlog) * FLOOD;
 
-        let concealment: Option<u8> = setting("CONCEALMENT")?;
-        let conceals = concealment.map_or(self.seed.is_multiple_of(2), |switch| switch > 0);
-        if conceals {
-            let mut twins = collisions::Twins::find(&cluster)?;
-            twins.hand_out(&mut story);
-            concealment::upgrade_backend(&mut story, &twins);
-        }
-
+        concealment::adapt(&mut story);
         let mut service = rows::Service::new(&story);
         let mut backend = Backend {
             cluster: &cluster,
@@ -255,10 +246,6 @@ impl Run {
         })?;
 
         service.begin(&backend)?;
-        if conceals {
-            concealment::turn_on(&cluster, &mut story.world)?;
-        }
-
         preservation::preserve(&cluster, &mut story, &mut tally)?;
         if self.adds_country {
             settings::add_later_country(&cluster, &mut story)?;

@@ -47,33 +47,9 @@ impl Judge<'_> {
     }
 
     pub(crate) fn require(&mut self, holds: bool, class: Class, names: &[&str], text: &str) {
-        if holds {
-            return;
-        }
-        let mut accounts = names.iter().filter_map(|name| self.world.account(name));
-        if let Some(account) = accounts.find(|account| self.is_about_twins(account, class, text)) {
-            self.admit(Limit::TaggedTwins, &account.name);
-        } else {
+        if !holds {
             let report = self.report(names, text);
             self.tally.faults.push((class, report));
-        }
-    }
-
-    /// Returns whether a wrong statement concerns only numbers that the account had with the same
-    /// tag. That excuses no wrong person, because a search trusts tokens.
-    fn is_about_twins(&self, account: &Account, class: Class, text: &str) -> bool {
-        let mut twins = account
-            .holdings
-            .iter()
-            .filter(|holding| holding.has_tagged_twin);
-        match class {
-            Class::Start | Class::End | Class::NoEnd | Class::Excess | Class::Withheld => {
-                twins.any(|holding| text.replace(' ', "").contains(&holding.number))
-            }
-            // If the false denial also hides another record, a separate check reports that as
-            // `Withheld`.
-            Class::NoData => twins.any(|holding| holding.overlaps(self.order.window)),
-            _ => false,
         }
     }
 
@@ -506,12 +482,10 @@ impl Judge<'_> {
         // Otherwise the mark excuses no late start, and applies only across the new pseudonym key.
         if record.may_start_earlier && !is_resumed {
             let new_key = world.during(Stage::History).to;
-            // The vaults cannot tell whether a concealed number repeats the one under the earlier
-            // key.
-            let has_earlier = holdings.iter().any(|holding| {
-                (holding.place == record.place && holding.start() < new_key)
-                    && (holding.number == *number || world.conceals(account))
-            });
+            // The vaults cannot tell whether a number repeats the one under the earlier key.
+            let has_earlier = holdings
+                .iter()
+                .any(|holding| holding.place == record.place && holding.start() < new_key);
             self.check(has_earlier && new_key <= *from, Class::Start, names, text);
         }
 
@@ -546,7 +520,7 @@ impl Judge<'_> {
             self.meet(case, number);
         }
 
-        if world.conceals(account) && stated.is_some_and(|holding| !holding.is_tagged) {
+        if stated.is_some() {
             let case = if account.sends_rows {
                 Case::StatedNumber
             } else {

@@ -291,12 +291,6 @@ impl User {
     /// Works out the account's numbers from the rows that were delivered: the latest `since` wins.
     fn into_account(mut self) -> Result<Account> {
         let mut account = self.account;
-
-        // The repetition of an earlier number is a concealed record of the same instant.
-        let is_repeated = self
-            .earlier
-            .as_ref()
-            .is_some_and(|row| self.delivered.contains(row));
         self.delivered.extend(self.earlier.clone());
         self.delivered.sort_by_key(|row| row.since);
         self.delivered.dedup();
@@ -310,10 +304,8 @@ impl User {
             }
 
             if let Some(number) = &row.number {
-                account.holdings.push(Holding {
-                    is_tagged: self.earlier.as_ref() == Some(row) && !is_repeated,
-                    ..Holding::new(number, row.place, row.since, Stage::Present)
-                });
+                let holding = Holding::new(number, row.place, row.since, Stage::Present);
+                account.holdings.push(holding);
             }
         }
 

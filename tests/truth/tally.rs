@@ -58,9 +58,6 @@ pub(crate) enum Limit {
     FormerHolder,
     /// An account that a search found lacks the records under the other letter case of its UUID.
     OtherLetterCase,
-    /// Two numbers of an account were stored with the same tag, so their dates or endings are
-    /// confused.
-    TaggedTwins,
 }
 
 /// The hard cases that a run has met. They show what the test covers.
@@ -90,7 +87,7 @@ pub(crate) enum Case {
     RefusedSearch,
     /// An order typed in the console gets records of its accounts, although its search finds nobody.
     AccountsBesideEmptySearch,
-    /// A concealed number is disclosed.
+    /// A number that was sent as a record is disclosed.
     ConcealedNumber,
     /// A number that came through `POST /v1/numbers` is disclosed.
     StatedNumber,

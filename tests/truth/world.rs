@@ -45,10 +45,6 @@ pub(crate) struct Holding {
     pub(crate) has_late_end: bool,
     /// Whether that was days after the provider had been told of the last confirmation.
     pub(crate) has_separate_end: bool,
-    /// Whether it was stored before the edge began to conceal numbers, in a world where it does.
-    pub(crate) is_tagged: bool,
-    /// Whether another of the account's numbers was stored in this jurisdiction with the same tag.
-    pub(crate) has_tagged_twin: bool,
 }
 
 impl Holding {
@@ -142,7 +138,7 @@ pub(crate) struct Account {
     pub(crate) name: String,
     /// Whether the backend writes the id of the logins in the other letter case.
     pub(crate) has_two_spellings: bool,
-    /// Whether its numbers come through `POST /v1/numbers`, which always conceals them.
+    /// Whether its numbers come through `POST /v1/numbers`.
     pub(crate) sends_rows: bool,
     /// In the order of time.
     pub(crate) holdings: Vec<Holding>,
@@ -157,7 +153,7 @@ pub(crate) struct Account {
     pub(crate) erased_today: Time,
     /// The times of the endings that the backend sent after the day's budget was used up.
     pub(crate) endings_over_budget: Vec<Time>,
-    /// The times of the reports that the vaults cannot match with a number. Beside a concealed one,
+    /// The times of the reports that the vaults cannot match with a number. Beside one,
     /// these are refused confirmations and endings of a replaced number. Others are an ending for
     /// a later country, and one that names a record which is gone.
     pub(crate) unmatched_reports: Vec<Time>,
@@ -262,8 +258,6 @@ pub(crate) struct World {
     /// Whether FR has the European policy of DE, with its searches, and answers German courts.
     /// Otherwise FR answers only French courts, and keeps its records without a limit.
     pub(crate) searches_abroad: bool,
-    /// Whether the edge has begun to conceal phone numbers.
-    pub(crate) conceals_numbers: bool,
     /// Whether the vaults have a jurisdiction that the edge does not serve yet.
     pub(crate) awaits_country: bool,
     /// When all vaults lost their disks, if they were restored from their backups.
@@ -280,11 +274,6 @@ impl World {
         self.accounts.iter().find(|account| {
             account.name == name || is_uuid && account.name.eq_ignore_ascii_case(name)
         })
-    }
-
-    /// Returns whether some of an account's numbers can be concealed.
-    pub(crate) fn conceals(&self, account: &Account) -> bool {
-        self.conceals_numbers || account.sends_rows
     }
 
     pub(crate) fn is_restored(&self) -> bool {

@@ -4,6 +4,7 @@ import datetime
 import itertools
 import json
 import time
+import uuid
 
 from cluster import require, wait_for
 
@@ -46,7 +47,8 @@ class Backend:
 
     def invent(self, account, seconds, has_phone=False):
         serial = next(self.serial_numbers)
-        record = {"account": account, "residence": jurisdiction_of(account)}
+        # Only its id lets an edge recognise a retry, also one that reaches the other release.
+        record = {"id": str(uuid.uuid4()), "account": account, "residence": jurisdiction_of(account)}
         if has_phone:
             number = f"{PHONE_PREFIXES[record['residence']]}{serial % 97:02}"
             return record | {"phone": {"number": number, "confirmed_at": timestamp(seconds)}}

@@ -26,7 +26,6 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) struct Backend {
     address: String,
     stream: TlsStream<TcpStream>,
-    edge_conceals: bool,
     body: Vec<u8>,
     /// The request while it is sent, and then the response.
     message: Vec<u8>,
@@ -34,18 +33,13 @@ pub(crate) struct Backend {
 
 impl Backend {
     /// Connects to the edge, and makes a dry run so that both sides have finished the handshake.
-    pub(crate) async fn connect(
-        address: &str,
-        tls: &TlsIdentity,
-        edge_conceals: bool,
-    ) -> anyhow::Result<Self> {
+    pub(crate) async fn connect(address: &str, tls: &TlsIdentity) -> anyhow::Result<Self> {
         let mut config = (*tls.client_config_http_for(&ExpectedPeer::edge())).clone();
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
         let stream = connect_tls(address, &TlsConnector::from(Arc::new(config))).await?;
         let mut backend = Self {
             address: address.to_owned(),
             stream,
-            edge_conceals,
             body: Vec::new(),
             message: Vec::new(),
         };
@@ -62,7 +56,7 @@ impl Backend {
     /// Sends new events in one call, and returns how many the edge has stored.
     pub(crate) async fn store(&mut self, load: Load) -> anyhow::Result<u64> {
         self.body.clear();
-        let has_only_records = write_events(&mut self.body, load, self.edge_conceals, now())?;
+        let has_only_records = write_events(&mut self.body, load, now())?;
         let is_one_record = has_only_records && load.batch == 1;
         let path = if is_one_record {
             "/v1/record"

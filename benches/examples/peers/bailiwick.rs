@@ -31,7 +31,6 @@ const SWEEP_RECORDS: u64 = 1000;
 pub(crate) struct Bailiwick {
     cluster: BenchCluster,
     codes: Vec<&'static str>,
-    conceals: bool,
     records: u64,
 }
 
@@ -43,7 +42,6 @@ impl Bailiwick {
         options: &Options,
     ) -> anyhow::Result<Self> {
         let program = options.program()?;
-        let conceals = options.conceal;
         let codes: Vec<&str> = COUNTRIES[..served].iter().map(|(code, _)| *code).collect();
         let change_files = |root: &Path| {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
@@ -58,13 +56,7 @@ impl Bailiwick {
                 configure_vaults(root, "cache_mib_per_group", &0_i64.into())?;
             }
 
-            rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
-                if conceals {
-                    edge.insert("conceal_addresses".to_owned(), true.into());
-                    edge.insert("conceal_numbers".to_owned(), true.into());
-                }
-                Ok(())
-            })
+            Ok(())
         };
 
         let cluster = Box::pin(BenchCluster::start_from(
@@ -78,7 +70,6 @@ impl Bailiwick {
         Ok(Self {
             cluster,
             codes,
-            conceals,
             records: 0,
         })
     }
@@ -230,8 +221,7 @@ impl System for Bailiwick {
     fn store(&mut self, load: Load) -> LocalBoxFuture<'_, anyhow::Result<Sample>> {
         Box::pin(async move {
             let (address, tls) = self.cluster.backend()?;
-            let connecting =
-                (0..load.clients).map(|_| Backend::connect(&address, &tls, self.conceals));
+            let connecting = (0..load.clients).map(|_| Backend::connect(&address, &tls));
             let mut clients = try_join_all(connecting).await?;
             let sample =
                 run_clients_timed(clients.iter_mut().map(|client| send(client, load))).await?;

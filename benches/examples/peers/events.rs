@@ -49,12 +49,7 @@ pub(crate) const COUNTRIES: [(&str, &str); 30] = [
 ];
 
 /// Appends the events of one call as JSON Lines, and returns whether all of them are records.
-pub(crate) fn write_events(
-    json: &mut Vec<u8>,
-    load: Load,
-    edge_conceals: bool,
-    now: Timestamp,
-) -> io::Result<bool> {
+pub(crate) fn write_events(json: &mut Vec<u8>, load: Load, now: Timestamp) -> io::Result<bool> {
     let mut rng = rand::rng();
     let second = |time: Timestamp| Timestamp::from_seconds(time.seconds()).to_string();
     let current = second(now);
@@ -78,8 +73,7 @@ pub(crate) fn write_events(
         let mut time = &current;
         match kind {
             0..3 => write!(json, r#""deleted_at":"#)?,
-            3..9 if edge_conceals => write!(json, r#""ended_at":"#)?,
-            3..9 => write!(json, r#""number":"{prefix}{digits}","ended_at":"#)?,
+            3..9 => write!(json, r#""ended_at":"#)?,
             9..5000 => write!(
                 json,
                 r#""phone":{{"number":"{prefix}{digits}","confirmed_at":"#
@@ -90,7 +84,7 @@ pub(crate) fn write_events(
             }
         }
 
-        // Vary the time, because two identical records of one account would count as duplicates.
+        // Vary the time, because two endings of one account and instant would count as duplicates.
         let micros = (now.0 + number as u64) % 1_000_000;
         let end = if kind < 9 { "}" } else { "}}" };
         writeln!(

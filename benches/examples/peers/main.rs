@@ -52,9 +52,6 @@ struct Options {
     /// the job `jurisdictions-30`.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=3))]
     jurisdictions: u8,
-    /// Let the edge conceal addresses and numbers, as the guide to installing recommends.
-    #[arg(long)]
-    conceal: bool,
     /// The number of records to which the job `growth` fills the stores. On the way to a larger
     /// number, it also measures at 3 million. The default is 3 million, or 500,000 with `--short`.
     #[arg(long, value_name = "RECORDS")]
@@ -83,7 +80,7 @@ struct Options {
         value_delimiter = ',',
         default_missing_values = ["300000", "3000000"],
         value_parser = clap::value_parser!(u64).range(upkeep::LEAST_RECORDS..),
-        conflicts_with_all = ["jobs", "short", "jurisdictions", "conceal", "grow_to"]
+        conflicts_with_all = ["jobs", "short", "jurisdictions", "grow_to"]
     )]
     upkeep: Vec<u64>,
 }

@@ -35,9 +35,6 @@ all:
       bucket = { endpoint = "https://s3.example.org", name = "bailiwick-eu", credentials = "bucket.credentials" }
 
       [edge]
-      conceal_addresses = true
-      # In a cluster that already has numbers, upgrade the senders first: docs/reference/edge-api.md.
-      conceal_numbers = true
       # The default jurisdiction keeps the records of countries without a policy. The next line would turn them away.
       # unserved = "refuse"
       # territories = { RE = "FR", GP = "FR" }

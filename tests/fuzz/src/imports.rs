@@ -6,7 +6,7 @@ mod fake_edge;
 
 use std::sync::Arc;
 
-use bailiwick_import::{columns, journal, refused, source, survey, times, transfer};
+use bailiwick_import::{columns, journal, refused, salt, source, survey, times, transfer};
 
 use fake_edge::{FakeEdge, import};
 

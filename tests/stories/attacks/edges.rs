@@ -275,7 +275,7 @@ async fn a_body_that_is_too_long_is_refused_by_name() -> anyhow::Result<()> {
     .await
 }
 
-/// A record that reuses another record's id is refused, and not treated as a duplicate. The test
+/// A record of another second that reuses an id is refused, and not treated as a duplicate. The test
 /// retries because a new cluster takes a moment to start detecting this.
 #[tokio::test(flavor = "multi_thread")]
 async fn no_two_records_have_the_same_id() -> anyhow::Result<()> {
@@ -285,14 +285,20 @@ async fn no_two_records_have_the_same_id() -> anyhow::Result<()> {
         let attempt = || {
             number.set(number.get() + 1);
             let id = format!("0e3f5a1c-9d2b-4c6e-8f70-{:012}", number.get());
-            let record = |address| RecordInput {
+            let record = |address, seconds: u64| RecordInput {
                 id: Some(id.clone()),
-                ..ip("same-id", "FR", address, 4084, &inside(window(), 1))
+                ..ip(
+                    "same-id",
+                    "FR",
+                    address,
+                    4084,
+                    &(window().from.seconds() + seconds).to_string(),
+                )
             };
 
             let backend = &backend;
-            let first = record("192.0.2.84");
-            let other = record("192.0.2.85");
+            let first = record("192.0.2.84", 61);
+            let other = record("192.0.2.85", 62);
             async move {
                 let stored = backend.put_one(&first).await?;
                 ensure!(stored.status == RecordStatus::Stored, "{stored:?}");

@@ -11,15 +11,12 @@ use anyhow::{Context, bail, ensure};
 use bailiwick_api::edge::{PutRecords, PutRecordsReply, RecordInput, RecordStatus};
 use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::intake::Intake;
-use bailiwick_client::normalise::{RangePolicy, RecordKey, Rules, identify};
 use bailiwick_commands::connect::edge;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE};
 use bailiwick_devcluster::stage::home;
 use bailiwick_tests::http::get;
 use bailiwick_tests::joiner::{Joiner, operated, refused};
-use bailiwick_tests::{
-    Running, cluster, eventually, failed, files, inside, ip, prepared_cluster, rewrite, window,
-};
+use bailiwick_tests::{Running, cluster, eventually, failed, files, inside, ip, rewrite, window};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
@@ -64,38 +61,6 @@ fn logins(batch: usize) -> Vec<RecordInput> {
     let at = inside(window(), (batch % BATCHES_PER_ACCOUNT) as u64);
     let login = |n| ip(&account(batch), "FR", &format!("192.0.2.{n}"), 1024, &at);
     (1..=BATCH).map(login).collect()
-}
-
-/// Gives the edge a record key under which two records of every batch derive the same id. About one
-/// key in 85 does that.
-fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
-    let rules = Rules {
-        served: BTreeSet::from(["FR".parse()?]),
-        ranges: RangePolicy {
-            allow_documentation: true,
-        },
-        ..Rules::default()
-    };
-
-    for seed in 0..10_000_u32 {
-        let bytes = bailiwick_envelope::sha256(&seed.to_be_bytes()).0;
-        let key = RecordKey::new(bytes);
-        let mut ids = BTreeSet::new();
-        for login in logins(0) {
-            ids.insert(identify(login, &rules, bailiwick_client::now(), &key)?.0.id);
-        }
-
-        if ids.len() < BATCH {
-            let file = root.join("record.key");
-            bailiwick_daemon::files::write_secret(&file, &bytes)?;
-            return rewrite(&root.join("edge-1/edge-1.toml"), |config| {
-                config.insert("record_key".into(), file.display().to_string().into());
-                Ok(())
-            });
-        }
-    }
-
-    bail!("no key makes two ids collide")
 }
 
 /// Returns the ids of a call's records without their hyphens, or why not all were stored.
@@ -476,7 +441,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
 /// it returns after all, the replicas stay where they have moved.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
-    let mut cluster = prepared_cluster(binary(), &[], use_colliding_key).await?;
+    let mut cluster = cluster(binary(), &[]).await?;
     hurry(&cluster).await?;
     let mut seventh = Joiner::new(&cluster, binary(), 7, "eu")?;
     let join = [

@@ -325,6 +325,8 @@ async fn import_users(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()
         )?;
     }
 
+    // An import refuses a changed file of phone numbers, so each export gets a folder of its own.
+    let folder = tempfile::tempdir()?;
     let profile = layout.profile(BACKEND);
     for (name, table, columns) in [
         (
@@ -338,7 +340,7 @@ async fn import_users(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()
             "client_addr=address client_port=port created_at=seen_at user_agent=",
         ),
     ] {
-        let file = layout.root().join(name);
+        let file = folder.path().join(name);
         std::fs::write(&file, &table)?;
         let maps = ["id=", "username=account", "country=residence"]
             .into_iter()

@@ -56,7 +56,7 @@ class Merging(unittest.TestCase):
         self.assertEqual(len(tomllib.loads(merge_texts(settings, "[metrics]"))["earlier_custody"]), 2)
 
     def test_the_file_of_an_earlier_playbook_is_kept_or_repaired(self) -> None:
-        inventory = "[edge]\nconceal_addresses = true # as before\n"
+        inventory = "[edge]\nunserved = 'refuse' # as before\n"
         earlier = OWN + BEGIN + inventory + END
         self.assertEqual(merge_texts(earlier, inventory), earlier)
         inventory = "[budget]\nrecords_per_day = 7\n"

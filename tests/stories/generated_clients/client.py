@@ -3,6 +3,7 @@
 import datetime
 import os
 import ssl
+import uuid
 
 from bailiwick_edge_client import Client
 from bailiwick_edge_client.api.default import put_record, put_records
@@ -24,7 +25,8 @@ tls.load_cert_chain(os.environ["CERTIFICATE"], os.environ["KEY"])
 edge = Client(base_url=os.environ["EDGE"], verify_ssl=tls)
 now = datetime.datetime.now(datetime.timezone.utc)
 
-phone = PhoneRecord(account="python-1", phone=PhoneInput(number="+33612345678", confirmed_at=now))
+number = PhoneInput(number="+33612345678", confirmed_at=now)
+phone = PhoneRecord(id=uuid.uuid4(), account="python-1", phone=number)
 stored = put_record.sync_detailed(client=edge, body=phone)
 assert stored.status_code == 201, stored
 assert stored.parsed.status == RecordStatus.STORED, stored

@@ -121,7 +121,7 @@ def restart_in_turn(cluster: Incidents, traffic: Traffic) -> None:
 
 
 def check_restore(cluster: Incidents, traffic: Traffic) -> None:
-    """Checks the number of restored records, the id and content tag of each, and the plain text of one account."""
+    """Checks the number of restored records, the id of each, and the plain text of one account."""
     stored = metric("vault-1", "group_records", "FR")
     lose_all_vaults(cluster)
     cluster.follow_steps(BY_HAND)

@@ -77,7 +77,7 @@ class Traffic:
 
     def send(self, prefix: str, numbers: range) -> set[str]:
         """Sends one call, and returns the statuses in its answer. An account has up to 100 logins. Each has
-        an id, because the guide's edges conceal addresses, and would otherwise store a repeated login again."""
+        an id, because the edges would otherwise store a repeated login again."""
         records = [
             {
                 "id": str(uuid.uuid5(uuid.NAMESPACE_OID, f"{prefix}-{n}")),

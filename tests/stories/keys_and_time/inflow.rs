@@ -224,7 +224,7 @@ async fn import(sink: &Arc<EdgeSink>, file: &Path) -> anyhow::Result<bool> {
         let source = Source::open(file).map_err(failed)?;
         let mut refused = RefusedRows::begin(file, source.table(), &Mapping::default())?;
         let kept = (&mut journal, &mut refused);
-        let moved = transfer(sink.clone(), source, digest, kept, PACE, |_| {}).await;
+        let moved = transfer(sink.clone(), source, kept, PACE, |_| {}).await;
         let why = match moved {
             Ok(summary) if summary.refused > 0 => {
                 let mut codes = summary

@@ -1,15 +1,13 @@
-//! Tests the edge's settings `conceal_addresses` and `conceal_numbers` against a thief who has the
-//! record key and the vaults' files, and with the senders that repeat their records. The settings
-//! stay on afterwards.
+//! Tests that the vaults' files confirm no guess of a number or an address, and what that means for
+//! the senders that repeat their records.
 
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
-use bailiwick_client::normalise::{RecordKey, format_record_id};
-use bailiwick_devcluster::layout::{BACKEND, VAULTS};
-use bailiwick_envelope::record::{IpEvent, IpRecord, PhoneRecord, Plaintext, TransportProtocol};
+use anyhow::ensure;
+use bailiwick_client::normalise::format_record_id;
+use bailiwick_devcluster::layout::VAULTS;
+use bailiwick_envelope::{HashTag, MacTag, hash, mac};
 use bailiwick_tests::importing::Import;
-use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::{Running, files, inside, offsets_of, rewrite, window};
 use bailiwick_types::{RecordId, Timestamp};
 use serde_json::json;
@@ -24,78 +22,60 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
     let key = cluster.root().join("record.key");
     bailiwick_daemon::files::write_secret(&key, &RECORD_KEY)?;
 
+    // The settings of 1.7.0 no longer turn anything off.
+    rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {
+        config.insert("record_key".into(), key.display().to_string().into());
+        config.insert("conceal_addresses".into(), false.into());
+        config.insert("conceal_numbers".into(), false.into());
+        Ok(())
+    })?;
+    cluster.restart("edge-1").await?;
+
     let own_id = |number: u8| format_record_id(&RecordId([number; 16]));
-    for (number, is_concealed) in [(1, false), (2, true)] {
-        rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {
-            config.insert("record_key".into(), key.display().to_string().into());
-            config.insert("conceal_addresses".into(), is_concealed.into());
-            config.insert("conceal_numbers".into(), is_concealed.into());
-            Ok(())
-        })?;
-        cluster.restart("edge-1").await?;
-
-        for has_id in [false, true] {
-            let account = format!("tested-{number}-{has_id}");
-            let mut record = login(&account, "FR", &at);
-            if has_id {
-                record = with_id(&record, &own_id(number));
-            }
-
-            expect(cluster, &record, "stored").await?;
-            let is_confirmed = disks_confirm_login(cluster, &account, &at)?;
-            ensure!(is_confirmed != is_concealed, "{account}: {is_confirmed}");
-
-            let account = format!("caller-{number}-{has_id}");
-            let phone = json!({"number": format!("+{DIGITS}"), "confirmed_at": at});
-            let mut record = json!({"account": account, "phone": phone}).to_string();
-            if has_id {
-                record = with_id(&record, &own_id(10 + number));
-            }
-
-            expect(cluster, &record, "stored").await?;
-            let confirmed = disks_confirm_number(cluster, &account, &at)?;
-            ensure!(confirmed == [!is_concealed; 2], "{account}: {confirmed:?}");
+    let phone = json!({"number": format!("+{DIGITS}"), "confirmed_at": at});
+    let number = |account: &str| json!({"account": account, "phone": phone}).to_string();
+    expect(cluster, &number("caller-1"), "stored").await?;
+    expect(cluster, &with_id(&number("caller-2"), &own_id(2)), "stored").await?;
+    for account in ["caller-1", "caller-2"] {
+        for tag in tags_of_right_guess(account, Timestamp::parse_rfc3339(&at)?) {
+            ensure!(!disks_have(cluster, account, tag)?, "{account}: {tag:?}");
         }
     }
 
-    // An id is recognised whether or not its record was concealed, and hides a different address.
-    for number in [1, 2] {
-        let record = with_id(
-            &login(&format!("tested-{number}-true"), "FR", &at),
-            &own_id(number),
-        );
-        expect(cluster, &record, "duplicate").await?;
-        expect(
-            cluster,
-            &record.replace("192.0.2.5", "192.0.2.6"),
-            "duplicate",
-        )
-        .await?;
-        expect(cluster, &record.replace("tested-", "other-"), "refused").await?;
+    // A reused id hides another address only if the account and the exact time are the same.
+    let record = with_id(&login("tested", "FR", &at), &own_id(1));
+    let a_moment_later = Timestamp(Timestamp::parse_rfc3339(&at)?.0 + 1).to_string();
+    for (record, outcome) in [
+        (record.clone(), "stored"),
+        (record.replace("192.0.2.5", "192.0.2.6"), "duplicate"),
+        (record.replace(&at, &a_moment_later), "refused"),
+        (record.replace("tested", "other"), "refused"),
+        (login("tested", "FR", &at), "stored"),
+        (login("tested", "FR", &at), "stored"),
+    ] {
+        expect(cluster, &record, outcome).await?;
     }
 
-    expect(cluster, &login("tested-2-false", "FR", &at), "stored").await?;
-    for number in [1, 2] {
-        let account = format!("caller-{number}-true");
-        let ending =
-            json!({"account": account, "residence": "FR", "ended_at": inside(window(), 5)});
-        let mut by_digits = ending.clone();
-        by_digits["number"] = format!("+{DIGITS}").into();
-        expect(cluster, &by_digits.to_string(), "refused").await?;
-        expect(
-            cluster,
-            &with_id(&ending.to_string(), &own_id(10 + number)),
-            "stored",
-        )
+    // An ending with only the digits is stored, but leaves the number on record in the window.
+    let before = window().from.seconds() - 3600;
+    let earlier = number("caller-3").replace(&at, &(before - 60).to_string());
+    let ending = json!({"account": "caller-3", "number": format!("+{DIGITS}"), "ended_at": before});
+    expect(cluster, &earlier, "stored").await?;
+    expect(cluster, &ending.to_string(), "stored").await?;
+
+    let request = cluster.request("caller-3", "caller-3").await?.id;
+    cluster
+        .approve(request, &["anna", "ben", "dora", "emil"])
         .await?;
-    }
+    let values = cluster.values(request).await?;
+    ensure!(values == [format!("+{DIGITS}")], "{values:?}");
 
     let metrics = cluster.scrape("edge-1").await?;
-    let refused = metrics.value("bailiwick_edge_unusable_endings_total", &[]);
-    ensure!(refused == Some(2.0), "{refused:?} endings are counted");
+    let doubtful = metrics.value("bailiwick_edge_unusable_endings_total", &[]);
+    ensure!(doubtful == Some(1.0), "{doubtful:?} endings are counted");
 
     let without_id = metrics.value("bailiwick_edge_records_without_id_total", &[]);
-    ensure!(without_id == Some(3.0), "{without_id:?} records had no id");
+    ensure!(without_id == Some(4.0), "{without_id:?} records had no id");
     imports_once(cluster, &at).await
 }
 
@@ -105,32 +85,27 @@ async fn expect(cluster: &Running, record: &str, outcome: &str) -> anyhow::Resul
     Ok(())
 }
 
-/// Returns whether the vaults' files have the content tag of the right guess, and its number tag.
-fn disks_confirm_number(cluster: &Running, account: &str, at: &str) -> anyhow::Result<[bool; 2]> {
-    let guess = Plaintext::Phone(PhoneRecord {
-        digits: DIGITS.to_owned(),
-        confirmed_at: Timestamp::parse_rfc3339(at)?,
-    });
-    let key = RecordKey::new(RECORD_KEY);
-    Ok([
-        disks_have(cluster, account, key.identify_as(account, &guess).1.0)?,
-        disks_have(cluster, account, key.tag_of_number(account, DIGITS).0)?,
-    ])
-}
-
-/// Returns whether the vaults' files have the content tag of the right guess. A derived id begins
-/// with it.
-fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Result<bool> {
-    let guess = Plaintext::Ip(IpRecord {
-        address: "192.0.2.5".parse()?,
-        port: Some(40005),
-        transport: TransportProtocol::Tcp,
-        event: IpEvent::Login,
-        seen_at: Timestamp::parse_rfc3339(at)?,
-        accuracy_ms: 0,
-    });
-    let (_, tag) = RecordKey::new(RECORD_KEY).identify_as(account, &guess);
-    disks_have(cluster, account, tag.0)
+/// Returns the content tag and the number tag that 1.7.0 stored with an account's number
+/// (docs/explanation/cryptography.md sections 6 and 15). A derived id began with the first.
+fn tags_of_right_guess(account: &str, at: Timestamp) -> [[u8; 4]; 2] {
+    let keyed = |tag, fields: &[&[u8]]| {
+        let input = hash(tag, |e| {
+            for field in fields {
+                e.bytes(field);
+            }
+        });
+        mac(&RECORD_KEY, MacTag::Record, &input.0)
+    };
+    let account = account.as_bytes();
+    let value = keyed(HashTag::Identifier, &[DIGITS.as_bytes()]);
+    let content = [account, b"phone", &at.0.to_be_bytes(), &value[..2]];
+    let [a, b, c, d, ..] = keyed(HashTag::Record, &content);
+    let key = keyed(HashTag::Record, &[b"", b"key"]);
+    let pad = keyed(HashTag::Record, &[account, b"number"]);
+    [
+        [a, b, c, d],
+        [key[0], key[1], pad[0] ^ value[0], pad[1] ^ value[1]],
+    ]
 }
 
 /// Returns whether a vault's files have a tag near the account's pseudonym.
@@ -177,11 +152,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
         let import = Import::start(BINARY, cluster, &file)?;
         let has_succeeded = import.end(Duration::from_secs(60)).await?;
         let said = std::fs::read_to_string(&log)?;
-        let warnings = [
-            "stores them again",
-            "searches for IP addresses are off in FR, US.",
-        ];
-        let has_warned = warnings.iter().all(|warning| said.contains(warning));
+        let has_warned = said.contains("searches for IP addresses are off in FR, US.");
         ensure!(
             has_succeeded == succeeds && (has_warned || !succeeds) && said.contains(summary),
             "{said}"
@@ -205,18 +176,5 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
         );
     }
 
-    let path = file.display().to_string();
-    let imported = done_as(
-        cluster,
-        BINARY,
-        BACKEND,
-        &["record", "import", "--line-ids", &path],
-    )
-    .await;
-    let said = imported
-        .err()
-        .context("imported with ids that test guesses")?
-        .to_string();
-    ensure!(said.contains("leave --line-ids out"), "{said}");
     Ok(())
 }

@@ -19,6 +19,10 @@ pub(super) async fn the_latest_row_wins(cluster: &Running) -> anyhow::Result<()>
         .await
         .context("the sample service")?;
     repetitions(cluster).await.context("repeated rows")?;
+    rivals(cluster)
+        .await
+        .context("two numbers of one instant")?;
+    refused_move(cluster).await.context("a refused move")?;
     refusals(cluster).await.context("refused changes")
 }
 
@@ -85,6 +89,7 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
 
     let edge = cluster.edge_client()?;
     let before = count(cluster, "account_changes").await?;
+    let without_id = count(cluster, "records_without_id").await?;
     let accepted = json!({ "status": "accepted", "custody": "DE", "basis": "residence" });
     let first = json!(edge.put_numbers(&rows).await?.results);
     ensure!(first == json!([accepted, accepted, accepted]), "{first}");
@@ -112,7 +117,47 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
     let imported = done_as(cluster, BINARY, BACKEND, &dry_run[..4]).await?;
     ensure!(imported["stored"] == 2, "{imported}");
     ensure!(count(cluster, "account_changes").await? == before + 3.0);
-    ensure!(count(cluster, "records_without_id").await? == 0.0);
+    ensure!(count(cluster, "records_without_id").await? == without_id);
+    Ok(())
+}
+
+/// The two rows are in different calls of the import.
+async fn rivals(cluster: &Running) -> anyhow::Result<()> {
+    let since = inside(window(), 1);
+    let row = |last: u8| format!("row-5,DE,+49302312502{last},{since}\n");
+    let others = format!("row-1,DE,+493023125021,{since}\n").repeat(1000);
+    let text = format!(
+        "account,residence,number,since\n{}{others}{}",
+        row(2),
+        row(3)
+    );
+    let file = cluster.root().join("rivals.csv");
+    std::fs::write(&file, text)?;
+
+    let import = ["record", "import", "--numbers", &file.display().to_string()];
+    let imported = done_as(cluster, BINARY, BACKEND, &import).await;
+    let said = imported.err().context("all rows are accepted")?.to_string();
+    ensure!(
+        said.contains("2 of 1002 rows refused") && said.contains("a different number"),
+        "{said}"
+    );
+    Ok(())
+}
+
+/// The cluster does not serve the user's new country, but the former one still gets its ending.
+async fn refused_move(cluster: &Running) -> anyhow::Result<()> {
+    let since = inside(window(), 2);
+    let number = Some("+34612345678".to_owned());
+    let mut row = NumberInput::new("row-1".to_owned(), "ES".to_owned(), number, since.clone());
+    row.former_custody = Some("DE".to_owned());
+    let rows = PutNumbers::new(vec![row]);
+    let results = json!(cluster.edge_client()?.put_numbers(&rows).await?.results);
+    ensure!(results[0]["status"] == "refused", "{results}");
+    ensure!(results[0]["error"]["code"] == "unserved", "{results}");
+
+    let ending = json!({ "account": "row-1", "residence": "DE", "ended_at": since });
+    let (_, answer) = ingest(cluster, &ending.to_string()).await?;
+    ensure!(answer["duplicate"] == 1, "{answer}");
     Ok(())
 }
 

@@ -39,7 +39,7 @@ async fn answer_in(case: &Case<'_>, number: &str, options: &str) -> anyhow::Resu
 }
 
 /// The user changed numbers twice, and confirmed the second number three times. Only that number is
-/// in the answer. The edge refuses a number that the same file shows to have been replaced years
+/// in the answer, between the two confirmations around the window. The edge refuses a number that the same file shows to have been replaced years
 /// ago.
 pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow::Result<()> {
     let now = bailiwick_client::now();
@@ -83,13 +83,13 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
     let records = answer(&case, "2026/120").await?;
     let shown: Vec<_> = records
         .iter()
-        .map(|record| json!([record["value"], record["from"], record["until"]]))
+        .map(|record| json!([record["value"], record["from"], record["at_least_until"]]))
         .collect();
 
     let expected = json!([
         "+4915112345622",
-        day(now, 100).to_string(),
-        day(now, 10).to_string()
+        day(now, 80).to_string(),
+        day(now, 30).to_string()
     ]);
     ensure!(shown == [expected], "{records:?}");
 

@@ -67,10 +67,8 @@ shapes! {
     #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
-        /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once. An edge that
-        /// conceals the record's kind of value gives it a random id instead, so give each record a
-        /// random id.
+        /// The record's id, a random lower-case UUID. A record that is sent again with its id is
+        /// stored once. If it is omitted, the edge draws one, so a retry stores another copy.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in
@@ -96,10 +94,8 @@ shapes! {
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
     pub struct BackendRecord as RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
-        /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once. An edge that
-        /// conceals the record's kind of value gives it a random id instead, so give each record a
-        /// random id.
+        /// The record's id, a random lower-case UUID. A record that is sent again with its id is
+        /// stored once. If it is omitted, the edge draws one, so a retry stores another copy.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
         /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in
@@ -185,12 +181,11 @@ shapes! {
         pub residence: Option<String> as Option<CountryCode>,
         /// When the number ended, RFC 3339 with an offset.
         pub ended_at: String as Instant,
-        /// The number that has ended, in E.164 with its plus. An edge that conceals numbers refuses
-        /// it with the code `concealed`.
+        /// The number that has ended, in E.164 with its plus. The vaults cannot compare numbers, so
+        /// without `id` the ending only puts the account's number in doubt.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub number: Option<String> as Option<PhoneText>,
-        /// The id of the latest confirmation of the number that has ended. It is not used if
-        /// `number` is given.
+        /// The id of the latest confirmation of the number that has ended.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
     }
@@ -340,11 +335,10 @@ shapes! {
         /// The jurisdictions in which no search will find an IP address that is stored now.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub unsearchable_addresses: Vec<Jurisdiction>,
-        /// Whether an IP address without its own id gets a random one, so that a retry stores it
-        /// again.
+        /// Always true. It tells the importer of 1.7.0 to give each IP address an id.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub conceals_addresses: bool,
-        /// Whether the same holds for a phone number. An ending then cannot name a number's digits.
+        /// The same for phone numbers.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub conceals_numbers: bool,
         /// The present time by the slowest clock that dates what is stored. The edge's clock dates
@@ -537,8 +531,6 @@ impl FieldErrorCode {
     pub const STOLEN: &'static str = "stolen";
     /// The vaults do not confirm the edge's clock, so the event must be sent again.
     pub const CLOCK: &'static str = "clock";
-    /// The edge conceals phone numbers, so it cannot use an ending that names one's digits.
-    pub const CONCEALED: &'static str = "concealed";
     /// The certificate may only store records.
     pub const NOT_ALLOWED: &'static str = "not_allowed";
 }

@@ -6,8 +6,18 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::desk::redacted_debug;
-use crate::edge::{AccountId, CountryCode, CustodyBasis, FieldError, Instant, PhoneText};
+use crate::edge::{
+    AccountId, CountryCode, CustodyBasis, FieldError, FieldErrorCode, Instant, PhoneText,
+};
 use crate::schema::{Described, Schemas, enumerations, shapes};
+
+/// Returns the refusal of each of the rows that give one account different numbers with the same
+/// `since`. `field` is the name of the number's field.
+pub fn rival_numbers(field: &str) -> FieldError {
+    let message = "another row gives this account a different number with the same `since`: keep \
+                   only the right row, or give the later number a later time";
+    FieldError::new(field, FieldErrorCode::Ambiguous, message)
+}
 
 /// The schema of a phone number that may be `null`, but may not be left out.
 struct NumberOrNull;

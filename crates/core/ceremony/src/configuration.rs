@@ -238,8 +238,6 @@ impl Generator<'_> {
             "territories": edge.map(|edge| &edge.territories).filter(|all| !all.is_empty()),
             "earlier_custody": (!earlier.is_empty()).then_some(earlier),
             "opaque_accounts": true,
-            "conceal_addresses": edge.map(|edge| edge.conceal_addresses),
-            "conceal_numbers": edge.is_some_and(|edge| edge.conceal_numbers).then_some(true),
             "store_foreign_numbers": self.bundle.services.store_foreign_numbers.then_some(true),
         })
     }

@@ -66,12 +66,12 @@ pub struct ServiceSettings {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct EdgeSettings {
-    /// Whether the record key cannot test guesses of new addresses.
+    /// Only an edge of 1.7.0 reads this. Bundles are signed with it, so it is passed on unchanged.
     #[serde(default)]
-    pub conceal_addresses: bool,
-    /// Whether it cannot test guesses of new phone numbers.
+    conceal_addresses: bool,
+    /// The same holds for this key.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub conceal_numbers: bool,
+    conceal_numbers: bool,
     /// The default jurisdiction, if that is not the roster's first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<Jurisdiction>,

@@ -104,9 +104,9 @@ tags! {
         Stored = "stored",
         /// A record that was erased from the index of a key period.
         Tombstone = "tombstone",
-        /// A record's content, from which its id is derived.
+        /// The input of the record key, for a rank or the id of a row.
         Record = "record",
-        /// A record's phone number or IP address, which contributes to its id.
+        /// A phone number or an IP address, in the ids and tags that edges up to 1.7.0 derived.
         Identifier = "identifier",
         /// A passkey's credential. The hash is used in place of a public key.
         Credential = "credential",

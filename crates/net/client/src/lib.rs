@@ -9,7 +9,7 @@
 //! each change of an account's number, and can then send the same row again after any failure.
 //!
 //! A login goes to [`edge_http::EdgeClient::put`]. Give it a random id, and keep that for every
-//! retry. Without an id, an edge that conceals addresses stores each retry again.
+//! retry. Without an id, the edge stores each retry again.
 //!
 //! ```no_run
 //! use std::time::Duration;

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use toml::de::DeTable;
 
 pub use crate::http::local::ConsoleSection;
 
@@ -82,6 +83,17 @@ pub enum LogFormat {
 /// # Errors
 /// Returns [`ConfigError`] if the file cannot be read or parsed.
 pub fn parse<T: DeserializeOwned>(path: &Path) -> Result<(T, PathBuf), ConfigError> {
+    parse_without(path, &[])
+}
+
+/// Works like [`parse`], but ignores the top-level keys that are `retired`.
+///
+/// # Errors
+/// As [`parse`].
+pub fn parse_without<T: DeserializeOwned>(
+    path: &Path,
+    retired: &[&str],
+) -> Result<(T, PathBuf), ConfigError> {
     let text = std::fs::read_to_string(path).map_err(|source| ConfigError::Read {
         path: path.to_owned(),
         source,
@@ -89,9 +101,18 @@ pub fn parse<T: DeserializeOwned>(path: &Path) -> Result<(T, PathBuf), ConfigErr
     let base = path.parent().unwrap_or(Path::new(".")).to_owned();
     let text = crate::joined::complete(&text, &base)
         .map_err(|error| refuse(path, "bundle", &format!("{error:#}")))?;
-    let value = toml::from_str(&text).map_err(|error| ConfigError::Parse {
-        path: path.to_owned(),
-        reason: error.to_string(),
+    let value = DeTable::parse(&text).and_then(|mut table| {
+        for key in retired {
+            table.get_mut().remove(*key);
+        }
+        T::deserialize(toml::Deserializer::from(table))
+    });
+    let value = value.map_err(|mut error| {
+        error.set_input(Some(&text));
+        ConfigError::Parse {
+            path: path.to_owned(),
+            reason: error.to_string(),
+        }
     })?;
     Ok((value, base))
 }

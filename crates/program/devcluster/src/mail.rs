@@ -11,7 +11,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::court::FORUM;
 use super::people::title;
-use super::stage::Window;
+use super::stage::{Window, random_id};
 
 /// The phone number and the IP address that the answer must give for each of the two accounts.
 pub const RECORDS: [(&str, &str); 2] = [
@@ -93,7 +93,7 @@ impl MailedOrder {
     /// Returns the records that the messenger would have stored for the two accounts.
     pub fn records(&self) -> Vec<RecordInput> {
         let record = |account: &str, phone, ip| RecordInput {
-            id: None,
+            id: Some(random_id()),
             account: account.to_owned(),
             residence: Some(FORUM.0.to_owned()),
             phone,

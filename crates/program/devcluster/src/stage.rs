@@ -9,8 +9,10 @@ use bailiwick_api::edge::{PutRecords, RecordInput, RecordStatus};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
 use bailiwick_client::edge_http::EdgeClient;
+use bailiwick_client::normalise::format_record_id;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::recipient::{DiscloseError, Disclosure, Recipient};
+use bailiwick_client::sealing::random_record_id;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::connect::edge;
 use bailiwick_commands::lookup::read;
@@ -375,6 +377,11 @@ impl Stage {
             }
         })
     }
+}
+
+/// Draws the id for a record.
+pub fn random_id() -> String {
+    format_record_id(&random_record_id())
 }
 
 pub(super) async fn put_batch(client: &EdgeClient, batch: &PutRecords) -> Result<usize, Failure> {

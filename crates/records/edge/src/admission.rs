@@ -1,25 +1,20 @@
 //! Decides which of a call's records the edge accepts, and gives each its id.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
 use std::sync::Arc;
 
-use axum::response::Response;
-use bailiwick_api::edge::{BATCH_RECORDS, CheckedRecord, FieldError, FieldErrorCode};
+use bailiwick_api::edge::{CheckedRecord, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
-    ContentTag, NormalisedEnding, NormalisedRecord, RecordKey, Rules, Unserved, format_record_id,
-    former_ending_anywhere,
+    NormalisedEnding, NormalisedRecord, Rules, Unserved, former_ending_anywhere,
 };
 use bailiwick_client::retention::{check_retention, may_be_due, replaced_numbers};
 use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::proposal::RetentionTerms;
-use bailiwick_envelope::record::Plaintext;
-use bailiwick_types::{Category, Jurisdiction, Name, RecordId, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, Name, Timestamp};
 
 use super::Edge;
-use super::api::compute;
 use super::config::EarlierCustody;
 use super::earlier_custody::accept_if_kept;
 use super::silence::Patience;
@@ -27,20 +22,10 @@ use super::time_checks::{Dated, defer_future};
 
 /// A record whose values are valid.
 pub(super) struct ValidRecord {
-    /// The record. Unless it has its own id, it gets one from [`Edge::identify`].
+    /// The record. Unless it has its own id, it has a random one.
     pub(super) record: NormalisedRecord,
     /// Whether the backend gave its id. A placeholder such as `NULL` does not count.
     pub(super) has_own_id: bool,
-    /// The tag of its content, from [`Edge::identify`].
-    pub(super) content: ContentTag,
-    /// Whether it has passed [`Edge::identify`].
-    is_identified: bool,
-    /// Its value's number among the call's different values that derive the same id, if there are
-    /// several.
-    collision: Option<usize>,
-    /// Whether it has a value from which no id and no tag may be derived. Without a tag, the vaults
-    /// take a record for a repetition if it has the same id, account, kind and minute.
-    pub(super) is_concealed: bool,
     /// Whether it is a row of `POST /v1/numbers`, whose id is derived from its account and its
     /// time.
     pub(super) is_row: bool,
@@ -51,7 +36,7 @@ pub(super) struct ValidRecord {
 impl ValidRecord {
     /// Returns whether it gets a random id, so that a retry would store it again.
     pub(super) fn lacks_id(&self) -> bool {
-        self.is_concealed && !self.has_own_id && !self.is_row
+        !self.has_own_id && !self.is_row
     }
 
     fn dated(&self, terms: &BTreeMap<Jurisdiction, RetentionTerms>) -> Dated {
@@ -71,75 +56,13 @@ impl ValidRecord {
                 .map(|terms| terms.due_at(category, at.minute())),
         }
     }
-
-    /// Takes over a derived content tag, and the derived id unless the record has its own. A
-    /// concealed value takes neither.
-    pub(super) fn set_identity(&mut self, key: &RecordKey, id: RecordId, content: ContentTag) {
-        self.is_identified = true;
-        if self.is_concealed {
-            return;
-        }
-        self.content = content;
-        if !self.has_own_id {
-            self.record.id = self.collision.map_or(id, |number| {
-                // No account has a control character, so none can derive this id.
-                let name = format!("{}\0{number}", format_record_id(&id));
-                key.identify_as(&name, &self.record.plaintext).0
-            });
-        }
-    }
-}
-
-/// Derives new ids for records that have derived the same one from different values, because the
-/// vaults would keep only the first. No record keeps the shared id, under which either may be
-/// stored already.
-///
-/// # Security
-/// The values are told apart by their order in the call, so an id still depends on only two bytes
-/// of its value's hash.
-fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
-    let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
-    records.retain(|valid| !valid.has_own_id && !valid.is_concealed);
-    records.sort_by_key(|valid| stored_as(valid));
-
-    for same_id in records.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
-        let first = number_or_address(same_id[0]);
-        if same_id
-            .iter()
-            .all(|valid| number_or_address(valid) == first)
-        {
-            continue;
-        }
-
-        let mut known = BTreeMap::new();
-        let mut numbers = Vec::new();
-        for valid in &*same_id {
-            let next = known.len();
-            numbers.push(*known.entry(number_or_address(valid)).or_insert(next));
-        }
-
-        for (valid, number) in same_id.iter_mut().zip(numbers) {
-            valid.collision = Some(number);
-            valid.set_identity(key, valid.record.id, valid.content);
-        }
-    }
-}
-
-/// Borrows a record's number or address, in a form that can be sorted.
-fn number_or_address(valid: &ValidRecord) -> (Option<&str>, Option<&IpAddr>) {
-    match &valid.record.plaintext {
-        Plaintext::Phone(phone) => (Some(&phone.digits), None),
-        Plaintext::Ip(ip) => (None, Some(&ip.address)),
-    }
 }
 
 /// A valid record, or the reason that it is refused.
 pub(super) type Admission = Result<ValidRecord, FieldError>;
 
-/// Converts a record's validation result to its entry in the reply to a dry run.
-///
-/// # Security
-/// A derived id is left out. Sending another record with it would show whether this one is stored.
+/// Converts a record's validation result to its entry in the reply to a dry run. A random id is left
+/// out, because the stored record would get another.
 pub(super) fn dry_run_result(admission: Admission) -> CheckedRecord {
     let (record, has_own_id, error) = match admission {
         Ok(valid) => (Some(valid.record), valid.has_own_id, None),
@@ -205,10 +128,7 @@ impl Admissions {
             .enumerate()
             .filter_map(|(index, admission)| Some((index, &admission.as_ref().ok()?.record)));
 
-        let are_concealed = admitted.records.iter().flatten().any(|valid| {
-            valid.is_concealed && valid.record.plaintext.category() == Category::Phone
-        });
-        for (index, error) in replaced_numbers(accepted, terms, now, are_concealed) {
+        for (index, error) in replaced_numbers(accepted, terms, now) {
             admitted.refuse_as_too_old(index, error);
         }
 
@@ -257,13 +177,7 @@ impl Edge {
         let (id, mut record) = defer_future(now, |now| {
             self.under_rules(|rules| text.validate(rules, now))
         })?;
-        let is_concealed = match record.plaintext.category() {
-            Category::Phone => self.config.conceal_numbers,
-            Category::Ip => self.config.conceal_addresses,
-        };
-
-        let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
-        record.id = id_without_content.unwrap_or(record.id);
+        record.id = id.unwrap_or_else(random_record_id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;
 
         let may_end = !self.config.store_only.contains(backend);
@@ -279,10 +193,6 @@ impl Edge {
         Ok(ValidRecord {
             record,
             has_own_id: id.is_some(),
-            content: ContentTag::NONE,
-            is_identified: false,
-            collision: None,
-            is_concealed,
             is_row: false,
             former_ending: ending.map(Box::new),
         })
@@ -301,31 +211,14 @@ impl Edge {
             .collect())
     }
 
-    /// Derives each record's content tag, and its id unless it has its own. A call that is stored
-    /// in several batches must first be identified as a whole, and its records then keep their ids.
-    pub(super) fn identify<'a>(&self, records: impl Iterator<Item = &'a mut ValidRecord>) {
-        let mut records: Vec<_> = records.filter(|valid| !valid.is_identified).collect();
-        for batch in records.chunks_mut(BATCH_RECORDS) {
-            let contents = batch
-                .iter()
-                .map(|valid| (valid.record.account.as_str(), &valid.record.plaintext));
-            let derived = self.record_key.identify_each(contents);
-            for (valid, (id, content)) in batch.iter_mut().zip(derived) {
-                valid.set_identity(&self.record_key, id, content);
-            }
-        }
-        separate_collisions(&self.record_key, records);
-    }
-
-    /// Identifies valid records, and refuses those of a stolen backend, those in the future, and
-    /// those past their retention. Retention is not checked in a jurisdiction that the call gives
-    /// up.
+    /// Refuses the records of a stolen backend, those in the future, and those past their retention.
+    /// Retention is not checked in a jurisdiction that the call gives up.
     pub(super) async fn admit(
         self: &Arc<Self>,
         backend: &Name,
         mut records: Vec<Admission>,
         patience: &Patience<'_>,
-    ) -> Result<Admissions, Response> {
+    ) -> Admissions {
         let now = clock::now();
         for admission in &mut records {
             if let Ok(valid) = admission
@@ -338,12 +231,6 @@ impl Edge {
             }
         }
 
-        let edge = self.clone();
-        let mut records = compute(records.len(), move || {
-            edge.identify(records.iter_mut().flatten());
-            records
-        })
-        .await?;
         let with_old_records: BTreeSet<Jurisdiction> = records
             .iter()
             .flatten()
@@ -363,7 +250,7 @@ impl Edge {
         self.check_times(&mut records, now, |valid| valid.dated(&terms))
             .await;
 
-        Ok(Admissions::new(records, &terms, now))
+        Admissions::new(records, &terms, now)
     }
 }
 

@@ -344,7 +344,7 @@ async fn check_numbers(
         .await?
         .map_err(bad_request)?;
     let mut reply = CheckReply::default();
-    reply.results = edge.check_rows(&caller.id, rows).await?;
+    reply.results = edge.check_rows(&caller.id, rows).await;
     Ok(Json(reply))
 }
 
@@ -399,7 +399,7 @@ async fn check_batch(
         .await?
         .map_err(bad_request)?;
     let patience = Patience::new(&edge, BTreeSet::new());
-    let admitted = edge.admit(&caller.id, records, &patience).await?;
+    let admitted = edge.admit(&caller.id, records, &patience).await;
     let mut reply = CheckReply::default();
     reply.results = admitted.records.into_iter().map(dry_run_result).collect();
 
@@ -411,8 +411,7 @@ async fn check_batch(
     };
     reply.unsearchable_numbers = unsearchable(Category::Phone);
     reply.unsearchable_addresses = unsearchable(Category::Ip);
-    reply.conceals_addresses = edge.config.conceal_addresses;
-    reply.conceals_numbers = edge.config.conceal_numbers;
+    (reply.conceals_addresses, reply.conceals_numbers) = (true, true);
 
     reply.cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await

@@ -6,11 +6,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_client::normalise::{Unplanned, Unserved};
-use bailiwick_daemon::config::{ConfigError, LogSection, parse, rebase, refuse};
+use bailiwick_daemon::config::{ConfigError, LogSection, parse_without, rebase, refuse};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
 use serde::{Deserialize, Serialize};
+
+/// The keys that a file of release 1.7.0 can have, and that no longer have an effect.
+const RETIRED_KEYS: &[&str] = &["conceal_addresses", "conceal_numbers"];
 
 /// Configuration of an edge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,21 +46,11 @@ pub struct EdgeConfig {
     pub trust_signer: Option<IdentityKey>,
     /// A table with the path of the pseudonym key of each jurisdiction that this edge writes to.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// The file with the key that derives a record's id from its content, as 64 hexadecimal digits.
-    /// Give all edges the same key, and give it to nothing else. Without it, a repeated record is
-    /// recognised only if it goes through the same edge.
+    /// The file with the key that orders an account's events within a minute, as 64 hexadecimal
+    /// digits. Give all edges the same key, and give it to nothing else. Without it, a repeated row
+    /// of `POST /v1/numbers` is recognised only if it goes through the same edge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record_key: Option<PathBuf>,
-    /// Whether to store IP addresses so that the record key cannot test a guess of them. An address
-    /// without its own `id` then gets a random one, so a retry can store it again. Give all edges
-    /// the same value.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub conceal_addresses: bool,
-    /// Whether to store phone numbers so that the record key cannot test a guess of them. A number
-    /// without its own `id` then gets a random one, and an ending that names a number's digits is
-    /// refused. Give all edges the same value.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub conceal_numbers: bool,
     /// The jurisdiction that keeps records whose country is not known.
     pub unknown: Jurisdiction,
     /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store
@@ -135,7 +128,7 @@ impl EdgeConfig {
     /// # Errors
     /// Returns a [`ConfigError`] that names the file, the key and the reason.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let (mut config, base): (Self, _) = parse(path)?;
+        let (mut config, base): (Self, _) = parse_without(path, RETIRED_KEYS)?;
         config.file = Some(path.to_owned());
         let own = [&mut config.data, &mut config.signing_key, &mut config.trust];
         rebase(&base, own.into_iter().chain(&mut config.record_key));

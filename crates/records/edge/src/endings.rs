@@ -18,7 +18,7 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt, WaitingEnding};
 use bailiwick_envelope::letter_case::other_cases;
-use bailiwick_envelope::numbers::EndingOutcome;
+use bailiwick_envelope::numbers::{EndingOutcome, NumberTag};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Name, RejectionCode, ShardId, SubjectPseudonym, Timestamp};
 use zeroize::Zeroizing;
@@ -63,10 +63,10 @@ impl Edge {
         let validate =
             |input: EndingInput| defer_future(now, |now| self.validate_ending(&input, now));
         let mut endings: Vec<_> = inputs.into_iter().map(|input| validate(input?)).collect();
-        self.metrics.unusable_endings(
-            backend,
-            endings.iter().filter_map(|ending| ending.as_ref().err()),
-        );
+        let has_only_digits =
+            |ending: &&NormalisedEnding| ending.digits.is_some() && ending.record.is_none();
+        let unusable = endings.iter().flatten().filter(has_only_digits).count();
+        self.metrics.unusable_endings(backend, unusable);
 
         let dated = |ending: &NormalisedEnding| Dated {
             custody: ending.custody,
@@ -81,23 +81,11 @@ impl Edge {
             .await
     }
 
-    fn validate_ending(
+    pub(super) fn validate_ending(
         &self,
         input: &EndingInput,
         now: Timestamp,
     ) -> Result<NormalisedEnding, FieldError> {
-        // A tag of the digits would test a guess, and would match no concealed record.
-        if self.config.conceal_numbers && input.number.is_some() {
-            let message = "this edge conceals phone numbers, so the number has not been ended: leave \
-                           its digits out, and give `residence` with the `id` of its latest \
-                           confirmation, or without an `id` to end whichever number the account had";
-            return Err(FieldError::new(
-                "number",
-                FieldErrorCode::CONCEALED,
-                message,
-            ));
-        }
-
         let validate = |rules: &Rules| normalise_ending(input.clone(), rules, now);
         self.under_rules(validate).or_else(|error| {
             let all_earlier = &self.config.earlier_custody;
@@ -154,16 +142,7 @@ impl Edge {
         let mut copied = BTreeMap::<usize, CopiedEnding>::new();
         let mut results = Vec::with_capacity(endings.len());
         let mut changes = self.metrics.pending_changes();
-        let events: Vec<_> = endings
-            .iter()
-            .flatten()
-            .map(|ending| Event {
-                custody: ending.custody,
-                account: &ending.account,
-                at: ending.at,
-                is_number: true,
-            })
-            .collect();
+        let events: Vec<_> = endings.iter().flatten().map(Event::of_ending).collect();
         patience.extend(events.iter().map(|event| event.custody).collect());
 
         let mut keys = self.choose_keys(&events, &patience).await.into_iter();
@@ -281,18 +260,8 @@ impl Edge {
         own_key: u16,
     ) -> Option<CopiedEnding> {
         let key = &self.custodies.get(&ending.custody)?.pseudonym_key;
+        let kind = kind_of(ending);
         let convert = |account: &str, number: u16| {
-            let tag = ending.digits.as_ref().map(|digits| {
-                self.record_key
-                    .tag_of_number(&key.private_name(number, account), digits)
-            });
-            let kind = match (tag, ending.record, ending.kept_until) {
-                (None, Some(id), _) => EndingKind::Record(id),
-                (_, _, Some(until)) => EndingKind::KeptUntil(until, tag),
-                (Some(tag), ..) => EndingKind::Number(tag),
-                (None, ..) => EndingKind::AnyNumber,
-            };
-
             let subject = key.pseudonym_under(number, pseudonym(key, account));
             let at = self.record_key.event_time(&subject, ending.at);
             Ending::new(subject, at, kind)
@@ -445,6 +414,20 @@ impl Edge {
         self.cluster
             .send_signed(shard, calls::END_NUMBERS, message, action)
             .await
+    }
+}
+
+/// Returns what the vaults learn of the number that an ending names.
+///
+/// # Security
+/// A tag of the digits would test a guess. An ending with only digits therefore gets the tag that
+/// cannot be compared, which puts the account's number in doubt.
+pub(super) fn kind_of(ending: &NormalisedEnding) -> EndingKind {
+    let tag = ending.digits.is_some().then_some(NumberTag::NONE);
+    match (ending.record, ending.kept_until) {
+        (Some(id), _) => EndingKind::Record(id),
+        (None, Some(until)) => EndingKind::KeptUntil(until, tag),
+        (None, None) => tag.map_or(EndingKind::AnyNumber, EndingKind::Number),
     }
 }
 

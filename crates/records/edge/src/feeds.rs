@@ -1,6 +1,6 @@
 //! Notices a backend whose records are mostly refused, whose changes of accounts are refused, or
-//! whose concealed records have no id. It also counts each backend's records, so that an alert can
-//! notice its silence. Many backends never read the edge's answers.
+//! whose records have no id. It also counts each backend's records, so that an alert can notice
+//! its silence. Many backends never read the edge's answers.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -48,7 +48,7 @@ struct Feed {
     last_refusal: Option<(Instant, String)>,
     /// The same for the last refused number, ending or deletion.
     last_refused_change: Option<(Instant, String)>,
-    /// The time of the last concealed record without an id.
+    /// The time of the last record without an id.
     last_without_id: Option<Instant>,
 }
 
@@ -66,7 +66,7 @@ impl Feeds {
             without_id: registered(
                 registry,
                 "records_without_id",
-                "Concealed records that needed an id and had none",
+                "Records that needed an id and had none",
             ),
             backends: Mutex::default(),
         }
@@ -100,7 +100,7 @@ impl Feeds {
         });
     }
 
-    /// Notes concealed records without an id, which every retry stores again.
+    /// Notes records without an id, which every retry stores again.
     pub(super) fn note_without_id(&self, backend: &Name, records: usize) {
         if records == 0 {
             return;
@@ -109,7 +109,7 @@ impl Feeds {
         self.update(backend, |feed| {
             let last = feed.last_without_id.replace(Instant::now());
             if last.is_none_or(|at| at.elapsed() >= REPORTED_FOR) {
-                tracing::warn!(%backend, "a concealed record has no id");
+                tracing::warn!(%backend, "a record has no id");
             }
         });
     }
@@ -167,7 +167,7 @@ impl Feeds {
 
             if feed.last_without_id.as_ref().is_some_and(is_recent) {
                 lines.push(format!(
-                    "{backend} sends concealed records without an id, so a retry stores them again"
+                    "{backend} sends records without an id, so a retry stores them again"
                 ));
             }
         }
@@ -214,7 +214,7 @@ mod tests {
 
         let lines = [
             "a number, an ending or a deletion of backend-1 was refused (field deleted_at, code not_allowed)",
-            "backend-1 sends concealed records without an id, so a retry stores them again",
+            "backend-1 sends records without an id, so a retry stores them again",
         ];
         assert_eq!(feeds.faults(Instant::now()), lines);
         assert_eq!(

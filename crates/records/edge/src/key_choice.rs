@@ -10,6 +10,7 @@ use std::sync::{Arc, RwLock};
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
+use bailiwick_client::normalise::NormalisedEnding;
 use bailiwick_client::pseudonym_keys::read_schedule;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
@@ -41,11 +42,22 @@ pub(super) struct Event<'a> {
     pub(super) is_number: bool,
 }
 
+impl<'a> Event<'a> {
+    pub(super) fn of_ending(ending: &'a NormalisedEnding) -> Self {
+        Self {
+            custody: ending.custody,
+            account: &ending.account,
+            at: ending.at,
+            is_number: true,
+        }
+    }
+}
+
 /// The numbers of the keys for one event.
 #[derive(Clone, Copy)]
 pub(super) struct KeyChoice {
-    /// The newest key that had started at the event's time. A record's id depends on it, so a
-    /// repeated record has the same id wherever it is stored.
+    /// The newest key that had started at the event's time. A row's id depends on it, so a
+    /// repeated row has the same id wherever it is stored.
     pub(super) newest: u16,
     /// The key under which the event is stored.
     pub(super) stored: u16,
@@ -68,12 +80,6 @@ type Reading = (Timestamp, Arc<[ScheduledKey]>);
 pub(super) struct Schedules(RwLock<BTreeMap<Jurisdiction, Reading>>);
 
 impl Schedules {
-    /// Returns whether a jurisdiction is known to have a later key.
-    pub(super) fn any(&self, jurisdiction: Jurisdiction) -> bool {
-        self.get(jurisdiction)
-            .is_some_and(|(_, schedule)| !schedule.is_empty())
-    }
-
     fn get(&self, jurisdiction: Jurisdiction) -> Option<Reading> {
         let known = read_lock(&self.0);
         known.get(&jurisdiction).cloned()

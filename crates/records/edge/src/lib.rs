@@ -16,7 +16,6 @@ mod deletions;
 mod earlier_custody;
 mod endings;
 mod feeds;
-mod guesses;
 mod high_water;
 mod ingest;
 mod key_choice;
@@ -63,7 +62,6 @@ use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
 use config::EdgeConfig;
-use guesses::Guesses;
 use high_water::HighWaterFile;
 use metrics::EdgeMetrics;
 use number_lookups::NumberLookups;
@@ -98,7 +96,6 @@ struct Edge {
     /// same time.
     was_ready: AtomicBool,
     record_key: Arc<RecordKey>,
-    guesses: Arc<Guesses>,
     lookups: NumberLookups,
     stolen: Arc<StolenBackends>,
     schedules: Arc<key_choice::Schedules>,
@@ -215,7 +212,6 @@ impl Edge {
             config,
             rules,
             record_key,
-            guesses: Arc::default(),
             silence: Arc::default(),
             lookups: NumberLookups::default(),
             stolen: Arc::default(),
@@ -309,7 +305,7 @@ impl Edge {
     }
 }
 
-/// Loads the key that derives record ids. If none is configured, it derives a key from the edge's
+/// Loads the key that derives ranks and rows' ids. If none is configured, it derives a key from the edge's
 /// signing key, which no other edge has.
 fn record_key(config: &EdgeConfig, signing: &SigningKey) -> anyhow::Result<RecordKey> {
     if let Some(path) = &config.record_key {

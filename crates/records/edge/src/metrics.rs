@@ -123,8 +123,6 @@ pub(super) struct EdgeMetrics {
     pub(super) feeds: Feeds,
     /// Calls refused because a queue was full.
     pub(super) overloaded: Counter,
-    /// Records whose exact result was withheld, because it would have tested a guess.
-    pub(super) guesses: Counter,
     unusable_endings: Counter,
 }
 
@@ -190,15 +188,10 @@ impl EdgeMetrics {
                 Unit::Seconds,
                 "When the edge last skipped a damaged entry of its outbox, or 0",
             ),
-            guesses: registered(
-                own,
-                "guesses",
-                "Records that look like guesses of a stored number or address",
-            ),
             unusable_endings: registered(
                 own,
                 "unusable_endings",
-                "Endings that were refused because they name the digits of a concealed number",
+                "Endings that name a number only by its digits, and so only put it in doubt",
             ),
             refusals: Refusals::register(own),
             feeds: Feeds::register(own),
@@ -245,22 +238,16 @@ impl EdgeMetrics {
         self.account_changes.get_or_create(&change.label()).inc();
     }
 
-    /// Counts and logs the endings, among those with `errors`, whose numbers stay on record because
-    /// the edge conceals numbers.
-    pub(super) fn unusable_endings<'a>(
-        &self,
-        backend: Option<&Name>,
-        errors: impl Iterator<Item = &'a FieldError>,
-    ) {
-        let is_unusable = |error: &&FieldError| error.code.as_str() == FieldErrorCode::CONCEALED;
-        let endings = errors.filter(is_unusable).count() as u64;
+    /// Counts and logs endings that name a number only by its digits. It stays on record, with a
+    /// doubtful end.
+    pub(super) fn unusable_endings(&self, backend: Option<&Name>, endings: usize) {
         if endings > 0 {
-            self.unusable_endings.inc_by(endings);
+            self.unusable_endings.inc_by(endings as u64);
             let backend = backend.map(Name::as_str);
             tracing::warn!(
                 backend,
                 endings,
-                "refused endings that name the digits of a concealed number"
+                "endings without an id name a number's digits, and only put it in doubt"
             );
         }
     }

@@ -2,10 +2,14 @@
 //! events by time, so the row with the latest `since` wins without anything being read.
 //!
 //! ```text
-//! a number         a concealed record, whose id is derived from the custody, the account and `since`
+//! a number         a record, whose id is derived from the custody, the account and `since`
 //! null             an ending that names no number
 //! former_custody   one more such ending, in that jurisdiction
 //! ```
+//!
+//! A row whose number or country is refused still says that the account's number has changed. Its
+//! former custody gets the ending. In its own custody, the earlier number is only put in doubt,
+//! because the refused one may be the same.
 //!
 //! # Security
 //! A result must not show what is stored. It has no id, and it is the same for a new row, a
@@ -20,15 +24,18 @@ use bailiwick_api::edge::{
     BackendRecord, CheckedRecord, EndingInput, FieldError, FieldErrorCode, PhoneInput,
     RecordResult, RecordStatus,
 };
-use bailiwick_api::number_rows::{NumberInput, NumberResult, NumberStatus};
-use bailiwick_client::normalise::parse_numbers;
+use bailiwick_api::number_rows::{NumberInput, NumberResult, NumberStatus, rival_numbers};
+use bailiwick_client::normalise::written_value::is_placeholder;
+use bailiwick_client::normalise::{NormalisedEnding, parse_numbers};
 use bailiwick_daemon::clock;
+use bailiwick_envelope::record::Plaintext;
 use bailiwick_types::Name;
 
 use super::Edge;
 use super::admission::{Admission, dry_run_result};
 use super::earlier_custody::combine;
 use super::endings::{OverBudget, has_code};
+use super::key_choice::Event;
 use super::put::bare_result;
 use super::refusals::is_temporary;
 use super::silence::Patience;
@@ -40,6 +47,9 @@ const RENAMED_FIELDS: [(&str, &str); 3] = [
     ("ended_at", "since"),
 ];
 
+/// The fields whose refusal does not stop a row from ending the account's earlier number.
+const NUMBER_AND_COUNTRIES: [&str; 3] = ["phone.number", "residence", "former_custody"];
+
 /// The events for a call's rows, each with its row's place in the call.
 #[derive(Default)]
 pub(super) struct Translation {
@@ -47,6 +57,8 @@ pub(super) struct Translation {
     pub(super) records: Vec<(usize, Admission)>,
     /// A row's ending in its own custody comes before that in its former one.
     pub(super) endings: Vec<(usize, EndingInput)>,
+    /// The refused rows that put the account's earlier number in doubt.
+    pub(super) doubts: Vec<NormalisedEnding>,
 }
 
 impl Edge {
@@ -57,51 +69,92 @@ impl Edge {
         body: &[u8],
     ) -> Result<Translation, FieldError> {
         let mut events = Translation::default();
+        // The rows that say that a number has changed, without their numbers.
+        let mut changes = BTreeMap::new();
         for (place, row) in parse_numbers(body)?.into_iter().enumerate() {
-            match row {
-                Ok(row) if row.number.is_none() => match self.row_endings(row) {
+            let mut row = match row {
+                Ok(row) => row,
+                Err(error) => {
+                    events.records.push((place, Err(error)));
+                    continue;
+                }
+            };
+
+            // An empty number is a fault of the sender's program, and must end nothing.
+            let is_change = row.number.as_deref().is_none_or(|number| !is_blank(number));
+            match row.number.take() {
+                Some(number) => {
+                    let record = self.row_record(backend, row.clone(), number);
+                    events.records.push((place, record));
+                }
+                None => match self.row_endings(&row) {
                     Ok(endings) => {
                         let placed = endings.into_iter().map(|ending| (place, ending));
                         events.endings.extend(placed);
                     }
                     Err(error) => events.records.push((place, Err(error))),
                 },
-                row => {
-                    let record = row.and_then(|row| self.row_record(backend, row));
-                    events.records.push((place, record));
-                }
+            }
+            changes.extend(is_change.then_some((place, row)));
+        }
+
+        refuse_rivals(&mut events.records);
+        for (place, record) in &events.records {
+            if let (Err(error), Some(row)) = (record, changes.get(place))
+                && NUMBER_AND_COUNTRIES.contains(&error.field.as_str())
+            {
+                let (doubt, ending) = self.effects_of_refused(row);
+                events.doubts.extend(doubt);
+                events.endings.extend(ending.map(|ending| (*place, ending)));
             }
         }
 
         Ok(events)
     }
 
-    fn row_record(&self, backend: &Name, row: NumberInput) -> Admission {
+    fn row_record(&self, backend: &Name, row: NumberInput, number: String) -> Admission {
         let mut record = BackendRecord::default();
         (record.account, record.residence) = (row.account, Some(row.residence));
         record.former_custody = row.former_custody;
-        record.phone = row.number.map(|number| PhoneInput {
+        record.phone = Some(PhoneInput {
             number,
             confirmed_at: row.since,
         });
         let mut valid = self.validate(backend, &record.into(), clock::now())?;
-        (valid.is_concealed, valid.is_row) = (true, true);
+        valid.is_row = true;
         Ok(valid)
     }
 
-    /// Returns the endings for a row without a number. It checks both countries first, so that a
-    /// row is never refused in part.
-    fn row_endings(&self, row: NumberInput) -> Result<Vec<EndingInput>, FieldError> {
+    /// Returns a refused row's doubt in its own custody, and its ending in a different former one,
+    /// as far as those countries are valid.
+    fn effects_of_refused(
+        &self,
+        row: &NumberInput,
+    ) -> (Option<NormalisedEnding>, Option<EndingInput>) {
+        let validate = |ending: &EndingInput| self.validate_ending(ending, clock::now()).ok();
+        let own = validate(&ending_in(row, &row.residence));
+        let own_custody = own.as_ref().map(|own| own.custody);
+        let former = row
+            .former_custody
+            .as_deref()
+            .map(|country| ending_in(row, country))
+            .filter(|ending| {
+                validate(ending).is_some_and(|valid| Some(valid.custody) != own_custody)
+            });
+        (own, former)
+    }
+
+    /// Returns the endings for a row without a number, if both of its countries are valid.
+    fn row_endings(&self, row: &NumberInput) -> Result<Vec<EndingInput>, FieldError> {
         let countries = [
-            ("residence", Some(row.residence)),
-            ("former_custody", row.former_custody),
+            ("residence", Some(&row.residence)),
+            ("former_custody", row.former_custody.as_ref()),
         ];
 
         let mut endings = Vec::new();
-        for (field, country) in countries.into_iter().filter(|(_, given)| given.is_some()) {
-            let mut ending = EndingInput::default();
-            (ending.account, ending.ended_at) = (row.account.clone(), row.since.clone());
-            ending.residence = country;
+        for (field, country) in countries {
+            let Some(country) = country else { continue };
+            let ending = ending_in(row, country);
             if let Some(error) = self.check_ending(Ok(ending.clone())).error
                 && error.field == "residence"
             {
@@ -123,6 +176,9 @@ impl Edge {
     ) -> Result<Vec<NumberResult>, Response> {
         let (places, records): (Vec<usize>, Vec<_>) = events.records.into_iter().unzip();
         let if_unavailable: Vec<_> = records.iter().map(unsent_result).collect();
+        let doubts: Vec<Event<'_>> = events.doubts.iter().map(Event::of_ending).collect();
+        self.announce(backend, Vec::new(), &[], &doubts).await;
+
         let stored = match self.put(backend, records).await {
             Ok(results) => results,
             Err(response) if events.endings.is_empty() => return Err(response),
@@ -162,10 +218,10 @@ impl Edge {
         self: &Arc<Self>,
         backend: &Name,
         events: Translation,
-    ) -> Result<Vec<CheckedRecord>, Response> {
+    ) -> Vec<CheckedRecord> {
         let (places, records): (Vec<usize>, Vec<_>) = events.records.into_iter().unzip();
         let patience = Patience::new(self, BTreeSet::new());
-        let admitted = self.admit(backend, records, &patience).await?;
+        let admitted = self.admit(backend, records, &patience).await;
         let checked = admitted.records.into_iter().map(dry_run_result);
         let mut by_place: BTreeMap<_, _> = places.into_iter().zip(checked).collect();
         for (place, ending) in events.endings {
@@ -176,7 +232,44 @@ impl Edge {
             error: checked.error.map(with_row_fields),
             ..checked
         };
-        Ok(by_place.into_values().map(rename).collect())
+        by_place.into_values().map(rename).collect()
+    }
+}
+
+fn is_blank(number: &str) -> bool {
+    number.trim().is_empty() || is_placeholder(number, false)
+}
+
+/// Returns the ending of whichever number a row's account had in `country`.
+fn ending_in(row: &NumberInput, country: &str) -> EndingInput {
+    let mut ending = EndingInput::default();
+    (ending.account, ending.ended_at) = (row.account.clone(), row.since.clone());
+    ending.residence = Some(country.to_owned());
+    ending
+}
+
+/// Refuses the rows that give one account different numbers with the same `since`. The vaults would
+/// keep the first, and take the others for its repetitions.
+fn refuse_rivals(records: &mut [(usize, Admission)]) {
+    let mut by_instant = BTreeMap::<_, Vec<(usize, &str)>>::new();
+    for (index, (_, admission)) in records.iter().enumerate() {
+        if let Ok(valid) = admission
+            && let Plaintext::Phone(phone) = &valid.record.plaintext
+        {
+            let instant = (valid.record.account.as_str(), phone.confirmed_at);
+            let rows = by_instant.entry(instant).or_default();
+            rows.push((index, phone.digits.as_str()));
+        }
+    }
+
+    let rivals: Vec<usize> = by_instant
+        .into_values()
+        .filter(|rows| rows.iter().any(|(_, digits)| *digits != rows[0].1))
+        .flatten()
+        .map(|(index, _)| index)
+        .collect();
+    for index in rivals {
+        records[index].1 = Err(rival_numbers("phone.number"));
     }
 }
 

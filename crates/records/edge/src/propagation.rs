@@ -11,8 +11,8 @@
 //! case also gets the record's id, and returns the unconfirmed ending that has overtaken the
 //! record, if there is one.
 //!
-//! A number is refused if it is too old, or arrives after its account's deletion. It still ends the
-//! account's earlier number, which a hold or the law may keep.
+//! A number is refused if it is too old, is in an invalid row, or arrives after its account's
+//! deletion. It still puts the account's earlier number in doubt, which a hold or the law may keep.
 //!
 //! The event is stored before the question is asked, so the result does not depend on the order of
 //! arrival. If a step fails, the outbox keeps the event, and the backend's call succeeds.
@@ -22,12 +22,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_client::normalise::NormalisedRecord;
 use bailiwick_client::{SendError, calls};
 use bailiwick_envelope::ending::{Ending, EndingKind, Successor, WaitingEnding};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::numbers::NumberTag;
-use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Jurisdiction, Name, RecordId, ShardId, SubjectPseudonym, Timestamp};
@@ -36,8 +34,8 @@ use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use super::Edge;
-use super::admission::ValidRecord;
 use super::endings::AddressedEnding;
+use super::key_choice::Event;
 use super::number_lookups::Topic;
 use super::thefts::lacks_theft;
 use super::timed_event::{BackendEvent, TimedEvent};
@@ -58,13 +56,14 @@ pub(super) struct Confirmation {
     /// left in the outbox.
     other: Place,
     at: Timestamp,
+    /// The number's tag. Only an entry that 1.7.0 has left in the outbox has one.
     tag: NumberTag,
-    /// The number's tag under the spelling of the account that `other` stands for.
+    /// The same tag under the spelling of the account that `other` stands for.
     other_tag: NumberTag,
     /// The record's id, if `other` is under a later key or in the other letter case.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     record: Option<RecordId>,
-    /// The record's id, if its number is concealed. An ending names that in place of the tag.
+    /// The record's id, unless its number has a tag. An ending names that in place of the tag.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     concealed: Option<RecordId>,
 }
@@ -79,7 +78,7 @@ pub(super) enum PlaceUpdate {
     /// the question.
     Refused(AddressedEnding),
     /// The copy of an ending that was over the budget, or the effect of a number that was refused
-    /// as too old.
+    /// by the edge.
     Kept(AddressedEnding),
 }
 
@@ -118,64 +117,46 @@ impl BackendEvent for PlaceUpdate {
 }
 
 impl Edge {
-    /// Returns a phone record's confirmation once for each of its account's places. `stored` has
-    /// the pseudonym and the tag that the record is stored with, unless it is too old.
+    /// Returns a number's confirmation once for each of its account's places. `stored` has the
+    /// pseudonym and the id of its record, unless the edge has refused it.
     pub(super) fn confirmations_for_places(
         &self,
-        record: &NormalisedRecord,
-        is_concealed: bool,
-        stored: Option<(SubjectPseudonym, NumberTag)>,
+        number: &Event<'_>,
+        stored: Option<(SubjectPseudonym, RecordId)>,
     ) -> Vec<Confirmation> {
-        let (Plaintext::Phone(phone), Some(served)) =
-            (&record.plaintext, self.custodies.get(&record.custody))
-        else {
+        let Some(served) = self.custodies.get(&number.custody) else {
             return Vec::new();
         };
 
         let key = &served.pseudonym_key;
-        let other_cases = Zeroizing::new(other_cases(&record.account));
+        let other_cases = Zeroizing::new(other_cases(number.account));
 
         // If the number is stored under no pseudonym, only the other half of a confirmation is
         // used.
-        let (stored_as, tag) = stored.unwrap_or((SubjectPseudonym([0; 16]), NumberTag::NONE));
-        let concealed = is_concealed.then_some(record.id);
+        let (stored_as, id) = stored.unzip();
+        let stored_as = stored_as.unwrap_or(SubjectPseudonym([0; 16]));
+        let confirmation = |subject, gets_note: bool| Confirmation {
+            backend: None,
+            stored_in: (number.custody, stored_as),
+            other: (number.custody, subject),
+            at: number.at,
+            tag: NumberTag::NONE,
+            other_tag: NumberTag::NONE,
+            record: id.filter(|_| gets_note),
+            concealed: id,
+        };
 
         // Most accounts have only the place that stores the number, whose values are known.
         if key.count() == 1 && other_cases.is_empty() && stored.is_some() {
-            let place = (record.custody, stored_as);
-            return vec![Confirmation {
-                backend: None,
-                stored_in: place,
-                other: place,
-                at: phone.confirmed_at,
-                tag,
-                other_tag: tag,
-                record: None,
-                concealed,
-            }];
+            return vec![confirmation(stored_as, false)];
         }
 
         let mut confirmations = Vec::new();
         let mut gets_note = false;
-        for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
-            for (number, subject) in (1..).zip(key.all_pseudonyms(pseudonym(key, account))) {
-                let other_tag = if concealed.is_some() {
-                    NumberTag::NONE
-                } else {
-                    let name = key.private_name(number, account);
-                    self.record_key.tag_of_number(&name, &phone.digits)
-                };
-
-                confirmations.push(Confirmation {
-                    backend: None,
-                    stored_in: (record.custody, stored_as),
-                    other: (record.custody, subject),
-                    at: phone.confirmed_at,
-                    tag,
-                    other_tag,
-                    record: gets_note.then_some(record.id),
-                    concealed,
-                });
+        for account in std::iter::once(number.account).chain(other_cases.iter().map(String::as_str))
+        {
+            for subject in key.all_pseudonyms(pseudonym(key, account)) {
+                confirmations.push(confirmation(subject, gets_note));
                 gets_note |= subject == stored_as;
             }
         }
@@ -184,19 +165,17 @@ impl Edge {
     }
 
     /// Tells each account's places of the numbers that a backend has sent. Each confirmation comes
-    /// with the index of its record's result. `too_old` has the numbers that the edge has refused.
+    /// with the index of its record's result. `refused` has the numbers that the edge has refused.
     pub(super) async fn announce(
         self: &Arc<Self>,
         backend: &Name,
         confirmations: Vec<(usize, Confirmation)>,
         results: &[RecordResult],
-        too_old: &[ValidRecord],
+        refused: &[Event<'_>],
     ) {
         let mut updates = Vec::new();
-        for old in too_old {
-            for mut confirmation in
-                self.confirmations_for_places(&old.record, old.is_concealed, None)
-            {
+        for number in refused {
+            for mut confirmation in self.confirmations_for_places(number, None) {
                 confirmation.backend = Some(backend.clone());
                 let ending = self.forward(&PlaceUpdate::Confirmation(confirmation));
                 updates.push(TimedEvent::now(PlaceUpdate::Kept(ending)));

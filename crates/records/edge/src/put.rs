@@ -14,16 +14,13 @@ use bailiwick_client::sealing::{
     Appended, PreparedRecord, Sealed, Sealing, SealingError, store_until,
 };
 use bailiwick_daemon::clock;
-use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_service::http::Problem;
 use bailiwick_threshold::{RecordToSeal, identifier_pseudonyms, pseudonyms};
 use bailiwick_types::{Category, Name, ShardId};
 use futures::FutureExt;
-use zeroize::Zeroizing;
 
 use super::admission::{Admission, Admissions, ValidRecord};
 use super::api::compute;
-use super::guesses::Guess;
 use super::key_choice::{Event, KeyChoice};
 use super::metrics::AccountChange;
 use super::propagation::Confirmation;
@@ -47,7 +44,6 @@ struct PreparedCall {
     places: Vec<usize>,
     /// The phone numbers that their accounts' other pseudonyms must hear of.
     confirmations: Vec<(usize, Confirmation)>,
-    guesses: Vec<(usize, Guess)>,
 }
 
 /// A record whose pseudonym key has been chosen.
@@ -65,12 +61,6 @@ impl KeyedRecord<'_> {
 
     fn is_searched(&self) -> bool {
         self.served.search.contains(&self.category())
-    }
-
-    /// Returns the text that stands for the account in the ids and tags under the key `number`.
-    fn name_under(&self, number: u16) -> Zeroizing<String> {
-        let key = &self.served.pseudonym_key;
-        key.private_name(number, &self.valid.record.account)
     }
 }
 
@@ -101,7 +91,7 @@ impl Edge {
             records,
             too_old,
             former_endings,
-        } = self.admit(backend, records, &patience).await?;
+        } = self.admit(backend, records, &patience).await;
         let events: Vec<Event<'_>> = records.iter().flatten().map(event).collect();
         let keys = self.choose_keys(&events, &patience).await;
 
@@ -140,6 +130,7 @@ impl Edge {
             };
         }
 
+        let too_old: Vec<Event<'_>> = too_old.iter().map(event).collect();
         self.announce(backend, call.confirmations, &results, &too_old)
             .await;
         self.metrics.put(begun.elapsed());
@@ -160,11 +151,6 @@ impl Edge {
         }
 
         self.metrics.records(&results);
-        for (place, guess) in call.guesses {
-            guess.conceal(&mut results[place]);
-        }
-
-        // This comes last, or the ending would show whether a concealed guess was right.
         self.end_former_numbers(backend, former_endings, &mut results, patience)
             .await;
         Ok(results)
@@ -189,7 +175,6 @@ impl Edge {
     ) -> PreparedCall {
         let mut call = PreparedCall::default();
         let mut keyed = self.begin_results(records, keys, &mut call);
-        self.identify_under_later_keys(&mut keyed);
         self.identify_rows(&mut keyed);
 
         let subjects = pseudonyms(keyed.iter().map(|keyed| {
@@ -202,7 +187,6 @@ impl Edge {
         )
         .into_iter();
 
-        let mut numbers = self.number_tags(&keyed).into_iter();
         call.records.reserve(keyed.len());
         call.places.reserve(keyed.len());
 
@@ -212,23 +196,18 @@ impl Edge {
             let place = keyed.place;
             let served = keyed.served;
             let version = keyed.choice.stored;
-            let record = keyed.valid.record;
-            let is_concealed = keyed.valid.is_concealed;
 
             let subject = served
                 .pseudonym_key
                 .pseudonym_under(version, first_pseudonym);
-            let mut number = NumberTag::NONE;
             if category == Category::Phone {
-                if !is_concealed {
-                    number = numbers.next().unwrap_or(number);
-                }
-                let stored = Some((subject, number));
-                for confirmation in self.confirmations_for_places(&record, is_concealed, stored) {
+                let stored = Some((subject, keyed.valid.record.id));
+                for confirmation in self.confirmations_for_places(&event(&keyed.valid), stored) {
                     call.confirmations.push((place, confirmation));
                 }
             }
 
+            let record = keyed.valid.record;
             call.results[place].id = Some(format_record_id(&record.id));
             let minute = record.plaintext.observed_at().minute();
             let shard = served.sealing.shard_for(&subject, category, minute);
@@ -238,9 +217,6 @@ impl Edge {
                 plaintext: record.plaintext,
             };
             let mut prepared = PreparedRecord::new(shard, to_seal, version);
-            prepared.content = keyed.valid.content;
-            prepared.number = number;
-
             if is_searched {
                 prepared.identifier = identifiers.next();
                 prepared.account = Some(record.account);
@@ -261,8 +237,7 @@ impl Edge {
         call
     }
 
-    /// Starts the result of each record, counts it, and notes whether it is a guess. Returns the
-    /// records that can be stored.
+    /// Starts the result of each record, and counts it. Returns the records that can be stored.
     fn begin_results(
         &self,
         records: Vec<Admission>,
@@ -291,8 +266,6 @@ impl Edge {
                 self.metrics.unplanned(RecordStatus::Stored);
             }
 
-            let guess = self.guesses.note(record, valid.content, valid.has_own_id);
-            call.guesses.extend(guess.map(|guess| (place, guess)));
             let mut result = RecordResult {
                 custody: Some(record.custody),
                 basis: Some(record.basis),
@@ -307,12 +280,8 @@ impl Edge {
                     served,
                     choice,
                 }),
-                (Some(served), Some(Err(error))) => {
-                    // A derived id is not known yet if it may depend on a later key.
-                    let has_one_key =
-                        served.pseudonym_key.count() == 1 && !self.schedules.any(record.custody);
-                    result.id =
-                        (valid.has_own_id || has_one_key).then(|| format_record_id(&record.id));
+                (Some(_), Some(Err(error))) => {
+                    result.id = Some(format_record_id(&record.id));
                     result.error = Some(error);
                 }
                 // Normalisation chooses only served jurisdictions, and each record has a choice.
@@ -323,49 +292,18 @@ impl Edge {
         }
 
         self.metrics.custody(&call.results);
-        self.metrics.guesses.inc_by(call.guesses.len() as u64);
         keyed
-    }
-
-    /// Derives the ids and content tags again for the records from the time of a later pseudonym
-    /// key.
-    fn identify_under_later_keys(&self, records: &mut [KeyedRecord<'_>]) {
-        let later: Vec<_> = records
-            .iter_mut()
-            .filter(|keyed| keyed.choice.newest > 1)
-            .map(|keyed| (keyed.name_under(keyed.choice.newest), &mut keyed.valid))
-            .collect();
-        let contents = later
-            .iter()
-            .map(|(name, valid)| (name.as_str(), &valid.record.plaintext));
-        let derived = self.record_key.identify_each(contents);
-        for ((_, valid), (id, content)) in later.into_iter().zip(derived) {
-            valid.set_identity(&self.record_key, id, content);
-        }
     }
 
     /// Gives each row of `POST /v1/numbers` its id.
     fn identify_rows(&self, records: &mut [KeyedRecord<'_>]) {
         for keyed in records.iter_mut().filter(|keyed| keyed.valid.is_row) {
-            let name = keyed.name_under(keyed.choice.newest);
             let record = &mut keyed.valid.record;
+            let key = &keyed.served.pseudonym_key;
+            let name = key.private_name(keyed.choice.newest, &record.account);
             let since = record.plaintext.observed_at();
             record.id = self.record_key.id_of_row(&name, record.custody, since);
         }
-    }
-
-    /// Returns the tags of the phone numbers among `records`, in order. Concealed numbers have
-    /// none.
-    fn number_tags(&self, records: &[KeyedRecord<'_>]) -> Vec<NumberTag> {
-        let numbers: Vec<_> = records
-            .iter()
-            .filter(|keyed| keyed.category() == Category::Phone && !keyed.valid.is_concealed)
-            .map(|keyed| (keyed.name_under(keyed.choice.stored), &keyed.valid.record))
-            .collect();
-        let numbers = numbers
-            .iter()
-            .map(|(name, record)| (name.as_str(), &record.plaintext));
-        self.record_key.number_tags(numbers)
     }
 }
 
@@ -431,7 +369,7 @@ fn sealing_failure(error: &SealingError) -> (RecordStatus, Option<FieldError>) {
 }
 
 pub(super) fn conflict_error() -> FieldError {
-    let message = "another record has this id: give each record its own id, or none";
+    let message = "another record has this id: give each record its own id";
     FieldError::new("id", FieldErrorCode::Conflict, message)
 }
 

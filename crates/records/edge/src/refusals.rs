@@ -119,7 +119,6 @@ impl CodeLabel {
             FieldErrorCode::PAST_RETENTION,
             FieldErrorCode::ERASED,
             FieldErrorCode::NO_NUMBER,
-            FieldErrorCode::CONCEALED,
             FieldErrorCode::NOT_ALLOWED,
         ]
         .contains(&code);

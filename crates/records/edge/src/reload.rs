@@ -118,8 +118,6 @@ impl Edge {
             config.earlier_custody = on_disk.earlier_custody;
             config.territories = on_disk.territories;
             config.store_only = on_disk.store_only;
-            config.conceal_addresses = on_disk.conceal_addresses;
-            config.conceal_numbers = on_disk.conceal_numbers;
             config.store_foreign_numbers = on_disk.store_foreign_numbers;
 
             if config.pseudonym_keys.contains_key(&on_disk.unknown) {
@@ -206,7 +204,6 @@ impl Edge {
             lookups: self.lookups.clone(),
             vault_clocks: self.vault_clocks.clone(),
             silence: self.silence.clone(),
-            guesses: self.guesses.clone(),
             stolen: self.stolen.clone(),
             schedules: self.schedules.clone(),
             cluster: self.cluster.clone(),

@@ -60,7 +60,6 @@ pub(super) fn start_edge(folder: &Path, seeds: Vec<String>) -> anyhow::Result<Ed
     (config.signing_key, config.record_key) = (key, None);
     config.data = folder.to_owned();
     config.seeds = seeds;
-    (config.conceal_addresses, config.conceal_numbers) = (false, false);
 
     let metrics = EdgeMetrics::register(&mut prometheus_client::registry::Registry::default());
     Edge::start(config, &tls("edge")?, metrics)
@@ -337,15 +336,13 @@ async fn endings_that_an_earlier_release_has_queued_are_kept_unless_a_thief_sent
 }
 
 #[tokio::test]
-async fn an_unstored_number_gets_no_derived_id_that_a_later_key_would_change() -> anyhow::Result<()>
-{
+async fn an_unstored_number_gets_an_id_for_its_retry() -> anyhow::Result<()> {
     const OWN_ID: &str = "0192f0c1-7a3e-7b11-8c55-3d2e9f6a4b10";
     let later_key = ScheduledKey::new(KeySuccessor::new(2, Minute(1), [2; 16]), Minute(1));
-    for (schedule, has_derived_id, reason) in [
-        (Err(Refusal::Store), true, "the vaults of FR did not answer"),
+    for (schedule, reason) in [
+        (Err(Refusal::Store), "the vaults of FR did not answer"),
         (
             answer(&vec![later_key]),
-            false,
             "this edge lacks pseudonym key 2 of FR",
         ),
     ] {
@@ -373,9 +370,30 @@ async fn an_unstored_number_gets_no_derived_id_that_a_later_key_would_change() -
             assert!(error.message.starts_with(reason), "{error}");
             assert_eq!(result.status, RecordStatus::Unknown);
         }
-        assert_eq!(results[0].id.is_some(), has_derived_id);
+        assert!(results[0].id.is_some());
         assert_eq!(results[1].id.as_deref(), Some(OWN_ID));
     }
 
+    Ok(())
+}
+
+#[test]
+fn a_file_with_the_settings_on_concealment_still_loads() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().join("edge.toml");
+    let load = |first_lines: &str| {
+        let sample = include_str!("../../../../config/edge.toml");
+        std::fs::write(&path, format!("{first_lines}\n{sample}"))?;
+        anyhow::Ok(EdgeConfig::load(&path)?)
+    };
+    let retired = "conceal_addresses = false\nconceal_numbers = true";
+    assert_eq!(load(retired)?, load("")?);
+
+    let error = load(&format!("{retired}\nconceal = true")).expect_err("an unknown key");
+    let error = error.to_string();
+    assert!(
+        error.contains("line 3") && error.contains("`conceal`"),
+        "{error}"
+    );
     Ok(())
 }

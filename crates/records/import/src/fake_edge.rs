@@ -1,4 +1,4 @@
-//! An edge for tests: it parses and identifies records like a real one, keeps them in memory, and
+//! An edge for tests: it parses records like a real one, keeps them in memory, and
 //! fails on request.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
@@ -10,16 +10,18 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus};
+use bailiwick_client::normalise::record_text::RecordText;
 use bailiwick_client::normalise::{
-    ContentTag, NormalisedRecord, RangePolicy, RecordKey, Rules, Unserved, format_record_id,
-    identify,
+    NormalisedRecord, RangePolicy, Rules, Unserved, format_record_id,
 };
+use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_types::{RecordId, Timestamp};
 
 use super::columns::Mapping;
 use super::journal::Journal;
 use super::refused::RefusedRows;
+use super::salt;
 use super::source::{Reading, Source};
 use super::survey::survey;
 use super::times::TimeOptions;
@@ -28,9 +30,8 @@ use super::transfer::{Pace, Sink, Summary, transfer};
 /// A fake edge that stores records in memory.
 pub(super) struct FakeEdge {
     pub(super) rules: Rules,
-    pub(super) key: RecordKey,
-    /// The stored records in canonical form, each with its content tag.
-    pub(super) stored: Mutex<BTreeMap<RecordId, (ContentTag, RecordInput)>>,
+    /// The stored records in canonical form, each with its time.
+    pub(super) stored: Mutex<BTreeMap<RecordId, (Timestamp, RecordInput)>>,
     pub(super) calls: AtomicU32,
     /// The number of calls after which the edge refuses all further calls.
     pub(super) stop_after: Option<u32>,
@@ -52,7 +53,6 @@ impl Default for FakeEdge {
 
         Self {
             rules,
-            key: RecordKey::new([7; 32]),
             stored: Mutex::default(),
             calls: AtomicU32::new(0),
             stop_after: None,
@@ -78,7 +78,16 @@ impl Sink for FakeEdge {
             ));
         }
 
-        let results = self.take_call(records);
+        let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").unwrap();
+        let validate = |record: RecordInput| {
+            let (id, mut record) = RecordText::from(record).validate(&self.rules, now)?;
+            record.id = id.unwrap_or_else(random_record_id);
+            Ok(record)
+        };
+        let results = records
+            .into_iter()
+            .map(|record| self.take(validate(record)))
+            .collect();
         if self.lose_first_answer && call == 0 {
             Err(Failure::new(
                 FailureKind::Unknown,
@@ -93,52 +102,26 @@ impl Sink for FakeEdge {
 }
 
 impl FakeEdge {
-    /// Like a real edge, this numbers the different values of one call that derive the same id.
-    fn take_call(&self, records: Vec<RecordInput>) -> Vec<RecordResult> {
-        let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").unwrap();
-        let mut records: Vec<_> = records
-            .into_iter()
-            .map(|record| identify(record, &self.rules, now, &self.key))
-            .collect();
-
-        let mut values = BTreeMap::<RecordId, Vec<_>>::new();
-        for (record, _) in records.iter().flatten() {
-            let known = values.entry(record.id).or_default();
-            if record.id == self.key.id_of(record) && !known.contains(&record.plaintext) {
-                known.push(record.plaintext.clone());
-            }
-        }
-
-        for (record, _) in records.iter_mut().flatten() {
-            let known = &values[&record.id];
-            if known.len() > 1 {
-                let number = known.iter().position(|value| *value == record.plaintext);
-                let name = format!("{} {number:?}", format_record_id(&record.id));
-                record.id = self.key.identify_as(&name, &record.plaintext).0;
-            }
-        }
-
-        records
-            .into_iter()
-            .map(|record| self.take(record))
-            .collect()
-    }
-
-    fn take(&self, record: Result<(NormalisedRecord, ContentTag), FieldError>) -> RecordResult {
+    fn take(&self, record: Result<NormalisedRecord, FieldError>) -> RecordResult {
         let id = record
             .as_ref()
             .ok()
-            .map(|(record, _)| format_record_id(&record.id));
+            .map(|record| format_record_id(&record.id));
         let (status, custody, error) = match record {
-            Ok((record, tag)) => {
+            Ok(record) => {
+                let at = record.plaintext.observed_at();
                 let custody = Some(record.custody);
                 let mut stored = self.stored.lock().unwrap();
                 match stored.get(&record.id) {
                     None => {
-                        stored.insert(record.id, (tag, record.to_input()));
+                        stored.insert(record.id, (at, record.to_input()));
                         (RecordStatus::Stored, custody, None)
                     }
-                    Some((known, _)) if *known == tag => (RecordStatus::Duplicate, custody, None),
+                    Some((known_at, known))
+                        if (*known_at, &known.account) == (at, &*record.account) =>
+                    {
+                        (RecordStatus::Duplicate, custody, None)
+                    }
                     Some(_) => {
                         let error = FieldError::new(
                             "id",
@@ -203,7 +186,9 @@ async fn run(
     reading.rounding = survey.rounding;
     reading.times = Some(survey.times);
 
-    let source = Source::open_as(path, &reading)?;
+    let fresh = bailiwick_envelope::sha256(&random_record_id().0);
+    let salt = salt::load_or_save(path, survey.digest, options.text(), fresh).unwrap();
+    let source = Source::open_as(path, &reading)?.with_salt(salt);
     let mut journal = Journal::open(path, survey.digest, Some(cluster.to_owned()))
         .unwrap()
         .with_options(options.text());
@@ -216,7 +201,7 @@ async fn run(
     };
 
     let kept = (&mut journal, &mut refused);
-    let summary = transfer(Arc::clone(edge), source, survey.digest, kept, pace, |_| {}).await?;
+    let summary = transfer(Arc::clone(edge), source, kept, pace, |_| {}).await?;
     if summary.unknown == 0 {
         journal.end().unwrap();
     }

@@ -6,8 +6,6 @@
 //! all rows again, but stores nothing twice.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::File;
-use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -38,9 +36,6 @@ pub struct Progress {
     /// The refused lines up to `lines`.
     #[serde(default)]
     pub refused: Vec<u64>,
-    /// Whether ids are derived from file and line, because an earlier release started the import.
-    #[serde(default)]
-    pub has_line_ids: bool,
     /// The options that affect how the file is read. The field is saved as `times`, because at
     /// first only time options were recorded.
     #[serde(default, rename = "times")]
@@ -61,14 +56,6 @@ pub struct Trace {
     /// Whether an earlier run has read the file with other options, and so may have stored other
     /// dates and kinds.
     pub has_other_readings: bool,
-}
-
-impl Progress {
-    /// Returns whether the import derived its ids from file and line. Only the first release did so
-    /// without being asked, and only it recorded no cluster.
-    fn used_line_ids(&self) -> bool {
-        self.has_line_ids || self.cluster.is_none()
-    }
 }
 
 /// Tracks an import's progress, and writes the progress file.
@@ -106,7 +93,6 @@ impl Journal {
             Err(error) => return Err(error),
         }
         .filter(|before| before.digest == digest);
-        let has_line_ids = before.as_ref().is_some_and(Progress::used_line_ids);
 
         // An edge that cannot name its cluster at the moment most likely still has the same one.
         let trace = before
@@ -129,7 +115,6 @@ impl Journal {
             progress: Progress {
                 digest,
                 cluster,
-                has_line_ids,
                 trace,
                 ..progress
             },
@@ -151,15 +136,6 @@ impl Journal {
                 trace.has_other_readings = true;
             }
         }
-        self
-    }
-
-    /// Makes the import derive record ids from the file's digest and the line number if `is_asked`,
-    /// as release 8ef5708 did. Records stored by that release are then recognised even though its
-    /// progress file is gone.
-    #[must_use]
-    pub fn with_line_ids(mut self, is_asked: bool) -> Self {
-        self.progress.has_line_ids |= is_asked;
         self
     }
 
@@ -202,38 +178,9 @@ impl Journal {
         }
     }
 
-    /// Returns the options that affect how the file is read.
-    pub(crate) fn options(&self) -> &str {
-        &self.progress.options
-    }
-
     /// Returns whether a row on this line must be sent.
     pub fn is_due(&self, line: u64) -> bool {
         line > self.before || self.again.binary_search(&line).is_ok()
-    }
-
-    /// Returns whether records without an id get one that is derived from the file and line.
-    pub fn has_line_ids(&self) -> bool {
-        self.progress.has_line_ids
-    }
-
-    /// Returns whether the first release may have imported this file without this import knowing.
-    /// That release left a progress file beside everything that it imported, so the sign is such a
-    /// progress file in the same folder.
-    pub fn may_have_lost_line_ids(&self) -> bool {
-        if self.has_line_ids() || self.answered() > 0 {
-            return false;
-        }
-        let Ok(neighbours) = std::fs::read_dir(self.path.with_file_name(".")) else {
-            return false;
-        };
-        neighbours
-            .filter_map(|neighbour| Some(neighbour.ok()?.path()))
-            .filter(|path| path.extension().is_some_and(|ending| ending == "progress"))
-            .filter(|path| path.is_file())
-            .filter_map(|path| File::open(path).ok())
-            .filter_map(|file| serde_json::from_reader(BufReader::new(file)).ok())
-            .any(|progress: Progress| progress.used_line_ids())
     }
 
     /// Records that all rows of a batch have an answer, and which lines were refused. Batches are
@@ -274,20 +221,12 @@ impl Journal {
         Ok(())
     }
 
-    /// Finishes tracking an import once every row is stored or refused. It deletes the progress
-    /// file, unless that file must keep recording that record ids are derived from line numbers.
+    /// Finishes tracking an import once every row is stored or refused, and deletes the progress
+    /// file.
     ///
     /// # Errors
-    /// Returns the I/O error if the file cannot be deleted or rewritten.
+    /// Returns the I/O error if the file cannot be deleted.
     pub fn end(self) -> std::io::Result<()> {
-        if self.progress.has_line_ids {
-            let progress = Progress {
-                digest: self.progress.digest,
-                has_line_ids: true,
-                ..Progress::default()
-            };
-            return replace(&self.path, &serde_json::to_vec(&progress)?);
-        }
         match std::fs::remove_file(&self.path) {
             Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
@@ -405,54 +344,5 @@ mod tests {
         assert_eq!(saved, 1000, "only the first batch is saved at once");
         journal.save().unwrap();
         assert_eq!(open(&file, FILE, "a").answered(), 100_000);
-    }
-
-    /// A file that an earlier release began to import keeps its line-based ids, even after the
-    /// import has finished.
-    #[test]
-    fn a_file_that_an_earlier_release_began_keeps_its_ids() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("records.csv");
-        let earlier = format!("{{\"digest\":\"{FILE}\",\"lines\":2000}}");
-        std::fs::write(folder.path().join("records.csv.progress"), earlier).unwrap();
-        for _ in 0..2 {
-            let journal = open(&file, FILE, "a");
-            assert!(journal.has_line_ids());
-            assert_eq!(
-                journal.answered(),
-                0,
-                "nobody knows in which cluster it was"
-            );
-            journal.end().unwrap();
-        }
-        assert!(!open(&file, Digest([2; 32]), "a").has_line_ids());
-    }
-
-    #[test]
-    fn line_ids_are_suspected_only_where_the_first_release_has_imported() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("renamed.csv");
-        let is_suspected = || open(&file, FILE, "a").may_have_lost_line_ids();
-        assert!(!is_suspected(), "a first import");
-
-        let mut interrupted = open(&folder.path().join("other.csv"), FILE, "a");
-        interrupted.answer(0, 1000, vec![]).unwrap();
-        std::fs::write(folder.path().join("download.progress"), "50 %").unwrap();
-        assert!(!is_suspected(), "other progress files");
-
-        let earlier = format!("{{\"digest\":\"{FILE}\",\"lines\":2000}}");
-        std::fs::write(folder.path().join("records.csv.progress"), earlier).unwrap();
-        assert!(is_suspected());
-        let journal = open(&file, FILE, "a").with_line_ids(true);
-        assert!(!journal.may_have_lost_line_ids());
-    }
-
-    #[test]
-    fn line_ids_can_be_asked_for_and_are_then_remembered() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("records.csv");
-        assert!(!open(&file, FILE, "a").with_line_ids(false).has_line_ids());
-        open(&file, FILE, "a").with_line_ids(true).end().unwrap();
-        assert!(open(&file, FILE, "a").has_line_ids());
     }
 }

@@ -436,24 +436,6 @@ async fn refused_rows_are_written_as_the_original() {
     }
 }
 
-#[tokio::test]
-async fn a_mended_file_stores_what_is_new() {
-    let world = World::new();
-    let summary = world
-        .import(TABLE.replace("+33199001202", "12"))
-        .await
-        .unwrap();
-    assert_eq!((summary.stored, summary.refused), (2, 1));
-    let summary = world.import(TABLE).await.unwrap();
-    assert_eq!(
-        (summary.stored, summary.duplicate, summary.refused),
-        (1, 2, 0)
-    );
-    let longer = format!("{TABLE}acc-04,FR,+33199001204,2026-12-21T08:04:00Z\n");
-    let summary = world.import(longer).await.unwrap();
-    assert_eq!((summary.stored, summary.duplicate), (1, 3));
-}
-
 /// An ambiguous file is refused before anything is sent.
 #[tokio::test]
 async fn an_ambiguous_file_is_refused_with_its_line() {
@@ -794,8 +776,10 @@ async fn refused_rows_have_no_formulas_and_import_as_they_were() {
     assert!(kept.contains(",'@bob:example.org,"), "{kept}");
     std::fs::write(&refused, kept.replace(",XX,", ",FR,")).unwrap();
     assert_eq!(import(&world.edge, &refused).await.unwrap().stored, 2);
-    let again = world.import(table.replace("XX", "FR")).await.unwrap();
-    assert_eq!((again.stored, again.duplicate), (0, 2));
+    let stored = world.edge.stored.lock().unwrap();
+    let mut accounts = Vec::from_iter(stored.values().map(|(_, record)| &record.account));
+    accounts.sort();
+    assert_eq!(accounts, ["=1+1", "@bob:example.org"]);
 }
 
 /// Account ids that differ only in their apostrophes, in sorted order.

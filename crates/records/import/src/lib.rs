@@ -4,13 +4,13 @@
 //!
 //! The file is read twice. The first pass ([`mod@survey`]) finds everything that is ambiguous, and
 //! refuses the file before anything is sent. The second pass ([`mod@transfer`]) sends the rows in
-//! batches of 1,000, several at once. The edge derives the id of a record from its content, so rows
-//! that are sent again, in this file or a corrected one, are stored only once. If the edge may have
-//! taken a row for the repetition of another, a third pass sends such rows again together.
+//! batches of 1,000, several at once. Each record without an id gets one from its place in the
+//! file, so that a row that is sent again is stored only once. A file of rows that state numbers
+//! needs no ids, but is read once more to find its [`rivals`].
 //!
 //! ```text
 //! <FILE>.progress                     how far an interrupted import came ([`journal`])
-//! <FILE>.salt                         the source of the ids, if the edge conceals values ([`salt`])
+//! <FILE>.salt                         the source of the ids ([`salt`])
 //! <FILE>.refused.csv, .refused.ndjson refused rows, to correct and import, with a checksum ([`refused`])
 //! ```
 
@@ -22,7 +22,6 @@ pub mod edge_sink;
 #[cfg(test)]
 mod fake_edge;
 pub mod fault;
-pub mod identity;
 pub mod journal;
 #[cfg(test)]
 mod kinds_tests;
@@ -33,6 +32,7 @@ mod number_rows_tests;
 mod property_tests;
 mod quotes;
 pub mod refused;
+pub mod rivals;
 pub mod rounded;
 pub mod salt;
 pub mod source;
@@ -43,7 +43,6 @@ pub mod times;
 #[cfg(test)]
 mod times_tests;
 pub mod transfer;
-mod twins;
 pub mod values;
 mod written_value;
 pub mod zone;

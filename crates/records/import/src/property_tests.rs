@@ -122,6 +122,7 @@ fn flat(record: &RecordInput) -> serde_json::Value {
     let phone = record.phone.as_ref();
     let ip = record.ip.as_ref();
     serde_json::json!({
+        "id": record.id,
         "Account": record.account,
         "residence": record.residence,
         "phone": phone.map(|phone| &phone.number),
@@ -137,6 +138,7 @@ fn flat(record: &RecordInput) -> serde_json::Value {
 
 fn table(records: &[RecordInput], separator: u8) -> String {
     let names = [
+        "id",
         "account",
         "residence",
         "phone",
@@ -199,7 +201,12 @@ fn broken(records: &[RecordInput], at: Option<Index>) -> Vec<RecordInput> {
     records
 }
 
-async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
+async fn run(mut records: Vec<RecordInput>, parts: Vec<Part>) {
+    // Only its own id lets the edge recognise a record that is in two different files.
+    for (number, record) in (1..).zip(&mut records) {
+        record.id = Some(format!("0e3f5a1c-9d2b-4c6e-8f70-{number:012}"));
+    }
+
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("records");
     let mut edge = Arc::new(FakeEdge::default());
@@ -239,11 +246,7 @@ async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
         }
     }
 
-    let plain = |record: &RecordInput| {
-        let mut record = record.clone();
-        record.id = None;
-        serde_json::to_string(&record).unwrap()
-    };
+    let plain = |record: &RecordInput| serde_json::to_string(record).unwrap();
     let stored: Vec<String> = edge
         .stored
         .lock()

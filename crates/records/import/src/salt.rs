@@ -1,17 +1,16 @@
-//! Keeps the random salt from which an import derives the ids of concealed values, in
-//! `<FILE>.salt`.
+//! Keeps the random salt from which an import derives its records' ids, in `<FILE>.salt`.
 //!
-//! An edge that conceals addresses or numbers recognises a repeated one only by its id. That id
-//! must not depend on the file's content, not even through its digest, or it would test guesses.
+//! The vaults recognise a repeated record only by its id. That id must not depend on the file's
+//! content, not even through its digest, or it would test guesses.
 
 use std::io::{Error, ErrorKind};
 use std::path::Path;
 
-use bailiwick_client::sealing::random_record_id;
+use bailiwick_client::normalise::format_record_id;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::files::{optional, replace};
 use bailiwick_envelope::sha256;
-use bailiwick_types::{Category, Digest};
+use bailiwick_types::{Digest, RecordId};
 use serde::{Deserialize, Serialize};
 
 use super::refused::beside;
@@ -24,6 +23,12 @@ struct SavedSalt {
     /// The options that affect how the file is read.
     options: String,
     salt: Digest,
+}
+
+/// Computes the id of the record at `position` in a file.
+pub(crate) fn record_id(salt: &Digest, position: u64) -> String {
+    let hash = sha256(&[&salt.0[..], &position.to_be_bytes()].concat());
+    format_record_id(&RecordId(std::array::from_fn(|byte| hash.0[byte])))
 }
 
 fn read(file: &Path) -> std::io::Result<Option<SavedSalt>> {
@@ -58,7 +63,7 @@ fn load(file: &Path, digest: Digest, options: &str) -> std::io::Result<Option<Di
     Err(Error::new(ErrorKind::InvalidData, reason))
 }
 
-/// Checks that an import of `file` would not store the concealed values of an earlier one again.
+/// Checks that an import of `file` would not store the records of an earlier one again.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that says how to go on, if a saved salt does not fit or cannot be
@@ -69,9 +74,7 @@ pub fn check(file: &Path, digest: Digest, options: &str) -> Result<(), Failure> 
         Ok(_) => Ok(()),
         Err(error) if error.kind() == ErrorKind::InvalidData => Err(Failure::usage(
             format!("nothing of {name} was imported"),
-            format!(
-                "{error}. The edge conceals the file's values, so it would store that import's records again"
-            ),
+            format!("{error}, so this one would store that import's records again"),
             format!(
                 "finish the earlier import unchanged if it was interrupted, and then import only its refused rows \
                  from {name}.refused.csv or .ndjson, with the options that they need. To store every row as a \
@@ -82,21 +85,23 @@ pub fn check(file: &Path, digest: Digest, options: &str) -> Result<(), Failure> 
     }
 }
 
-/// Checks that a changed `file` has no `concealed` numbers. An ending by id would miss their
-/// copies.
+/// Checks that a `file` with phone numbers has not changed. An ending by id would miss their copies.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that says how to go on.
-pub fn check_numbers(file: &Path, digest: Digest, concealed: &[Category]) -> Result<(), Failure> {
-    if !concealed.contains(&Category::Phone) || !has_changed(file, digest) {
+pub fn check_numbers(file: &Path, digest: Digest) -> Result<(), Failure> {
+    if !has_changed(file, digest) {
         return Ok(());
     }
     let name = file.display();
     Err(Failure::usage(
         format!("nothing of {name} was imported"),
-        "it has changed since an earlier import. The edge conceals phone numbers, so it would store that \
-         import's numbers again, and an ending by id would miss the copies",
-        format!("remove the rows that are already stored, and then delete {name}.salt"),
+        "it has changed since an earlier import, whose phone numbers would be stored again, and an \
+         ending by id would miss the copies",
+        format!(
+            "remove the rows that are already stored, and then delete {name}.salt. A file for \
+             --numbers can be imported any number of times"
+        ),
     ))
 }
 
@@ -130,30 +135,10 @@ pub fn load_or_save(
     Ok(fresh)
 }
 
-/// Works like [`load_or_save`], but replaces a salt that does not fit. This is for rows that the
-/// edge does not conceal, whose import may be repeated with any options.
-pub(crate) fn load_or_replace(
-    file: &Path,
-    digest: Digest,
-    options: &str,
-) -> std::io::Result<Digest> {
-    if load(file, digest, options).is_err_and(|error| error.kind() == ErrorKind::InvalidData) {
-        discard(file)?;
-    }
-    load_or_save(
-        file,
-        digest,
-        options.to_owned(),
-        sha256(&random_record_id().0),
-    )
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use std::collections::BTreeSet;
-
-    use bailiwick_types::Category;
 
     use super::*;
     use crate::source::Source;
@@ -184,11 +169,8 @@ mod tests {
 
         let changed = [1, 2].map(|content| has_changed(&file, Digest([content; 32])));
         assert_eq!(changed, [false, true]);
-        let is_accepted = |content, kinds: &[Category]| {
-            check_numbers(&file, Digest([content; 32]), kinds).is_ok()
-        };
-        assert!(is_accepted(1, &Category::ALL) && is_accepted(2, &[Category::Ip]));
-        assert!(!is_accepted(2, &Category::ALL) && !is_accepted(2, &[Category::Phone]));
+        let accepted = [1, 2].map(|content| check_numbers(&file, Digest([content; 32])).is_ok());
+        assert_eq!(accepted, [true, false]);
 
         let nights = [salt(2, "", 4), salt(2, "", 5), salt(3, ZONE, 6)];
         assert_eq!(nights, [Some(4), Some(4), Some(6)]);
@@ -201,10 +183,17 @@ mod tests {
         assert!(why(1, ZONE).contains("damaged"));
     }
 
+    /// The salts of finished imports must give the same ids again.
     #[test]
-    fn the_id_of_a_concealed_value_depends_only_on_its_place_and_the_salt() {
+    fn ids_are_those_of_earlier_releases() {
+        let id = record_id(&Digest([1; 32]), 7);
+        assert_eq!(id, "0bd4f521-4813-8952-712e-9584ef9db8e5");
+    }
+
+    #[test]
+    fn an_id_depends_only_on_its_place_and_the_salt() {
         const OWN: &str = "0bd4f521-4813-8952-712e-9584ef9db8e5";
-        let ids = |last: u8, salt: u8, kinds: &[Category]| {
+        let ids = |last: u8, salt: u8| {
             let ip = format!(
                 r#""account":"a","ip":{{"address":"192.0.2.{last}","seen_at":1795503600}}"#
             );
@@ -219,19 +208,15 @@ mod tests {
 
             let source = Source::open(file.path())
                 .unwrap()
-                .with_salt(Digest([salt; 32]), kinds.to_vec());
+                .with_salt(Digest([salt; 32]));
             Vec::from_iter(source.map(|line| line.unwrap().record.unwrap().id))
         };
 
-        let first = ids(7, 1, &[Category::Ip]);
-        assert_eq!(first[2..], [None, Some(OWN.to_owned())]);
-        assert_eq!(ids(7, 1, &[Category::Phone])[..2], [None, None]);
+        let both = ids(7, 1);
+        assert_eq!(both[3].as_deref(), Some(OWN));
+        assert_eq!(both, ids(8, 1));
 
-        let both = ids(7, 1, &Category::ALL);
-        assert_eq!(both[..2], first[..2]);
-        assert_eq!(both, ids(8, 1, &Category::ALL));
-
-        let other_salt = ids(7, 2, &Category::ALL);
+        let other_salt = ids(7, 2);
         let distinct: BTreeSet<_> = both[..3].iter().chain(&other_salt[..3]).flatten().collect();
         assert_eq!(distinct.len(), 6);
     }

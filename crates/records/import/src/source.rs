@@ -5,18 +5,20 @@
 //! its own, with the field and reason. Anything ambiguous refuses the whole file.
 
 use std::io::BufReader;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use bailiwick_api::edge::{FieldError, RecordInput};
+use bailiwick_api::number_rows::rival_numbers;
 use bailiwick_daemon::failure::Failure;
-use bailiwick_types::{Category, Digest};
+use bailiwick_types::Digest;
 use csv::StringRecord;
 use encoding_rs::Encoding;
 
 use super::columns::{Column, Field, Mapping};
 use super::fault::FileFault;
-use super::identity::record_id;
+use super::rivals::Rivals;
 use super::rounded::{Rounding, rounded};
+use super::salt::record_id;
 use super::table::{Layout, Rows, TableForm};
 use super::text;
 use super::times::Times;
@@ -119,9 +121,9 @@ pub struct Source {
     second: Option<Line>,
     table: Option<TableForm>,
     reading: Reading,
-    path: PathBuf,
-    /// The salt, with the kinds of records that get their ids from it.
-    salt: Option<(Digest, Vec<Category>)>,
+    /// The salt from which the records without an id get one.
+    salt: Option<Digest>,
+    rivals: Rivals,
     /// The number of records so far. One line can have several.
     position: u64,
 }
@@ -168,30 +170,24 @@ impl Source {
             second: None,
             table,
             reading: reading.clone(),
-            path: path.to_owned(),
             salt: None,
+            rivals: Rivals::default(),
             position: 0,
         })
     }
 
-    /// Gives each record of these `kinds` that has no id one from `salt` and its position in the
-    /// file.
+    /// Gives each record that has no id one from `salt` and its position in the file.
     #[must_use]
-    pub fn with_salt(mut self, salt: Digest, kinds: Vec<Category>) -> Self {
-        self.salt = Some((salt, kinds));
+    pub fn with_salt(mut self, salt: Digest) -> Self {
+        self.salt = Some(salt);
         self
     }
 
-    /// Returns to the file's first record.
-    pub(crate) fn rewind(self) -> Result<Self, Failure> {
-        Ok(Self {
-            salt: self.salt,
-            ..Self::open_as(&self.path, &self.reading)?
-        })
-    }
-
-    pub(crate) fn path(&self) -> &Path {
-        &self.path
+    /// Refuses the rows that are among the `rivals`.
+    #[must_use]
+    pub fn without_rivals(mut self, rivals: Rivals) -> Self {
+        self.rivals = rivals;
+        self
     }
 
     /// Returns whether the rows are records, and neither endings nor statements of numbers.
@@ -234,10 +230,15 @@ impl Iterator for Source {
             times.put(&mut line.record, self.reading.mapping.phone_time());
         }
 
+        if let Ok(Line { record, .. }) = &mut line
+            && record.as_ref().is_ok_and(|row| self.rivals.contains(row))
+        {
+            *record = Err(rival_numbers("number"));
+        }
+
         self.position += 1;
-        if let (Ok(line), Some((salt, kinds))) = (&mut line, &self.salt)
+        if let (Ok(line), Some(salt)) = (&mut line, &self.salt)
             && let Ok(record) = &mut line.record
-            && kinds.contains(&record.ip.as_ref().map_or(Category::Phone, |_| Category::Ip))
         {
             record
                 .id

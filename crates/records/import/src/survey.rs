@@ -85,8 +85,8 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         && !reading.mapping.has_numbers()
     {
         let cause = "none of the file's ids is a record id: record ids are UUIDs";
-        let remedy = "leave the ids out, for example with --map 'id=': the records then get ids \
-                      derived from their content";
+        let remedy = "leave the ids out, for example with --map 'id=': the records then get \
+                      random ones";
         return Err(FileFault::new(line, cause, remedy).of(path));
     }
 

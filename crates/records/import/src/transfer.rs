@@ -1,7 +1,6 @@
 //! The second pass over a file, which sends its records in concurrent batches of 1,000. Each batch
 //! is retried until every record has a definite answer, or until a timeout. The edge recognises a
-//! repeated record by its content. If it may have mistaken a row for a repetition, the file's twins
-//! are sent again at the end (see the module `twins`).
+//! repeated record by its id, so each must have one (see the module `salt`).
 //!
 //! If the edge has never accepted anything, it is probably the wrong one or not set up, so the
 //! import gives up soon. Otherwise the import waits longer, because a freeze or a restore takes
@@ -22,19 +21,16 @@ use bailiwick_api::edge::{
 use bailiwick_client::normalise::parse_instant;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_daemon::terminal::note;
-use bailiwick_types::{Digest, Jurisdiction, Timestamp};
+use bailiwick_types::{Jurisdiction, Timestamp};
 use serde::Serialize;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
 
 use super::fault::FileFault;
-use super::identity::record_id;
 use super::journal::Journal;
 use super::refused::{RefusedLine, RefusedRows};
-use super::salt;
 use super::source::{Line, Source, Written};
 use super::times::time_of;
-use super::twins::Twins;
 
 /// How long a batch is repeated if the edge has never accepted a record.
 pub const FIRST_PATIENCE: Duration = Duration::from_secs(12);
@@ -222,8 +218,6 @@ struct Batch {
     pending: Vec<PendingRow>,
     /// The results of the rows that have an answer.
     answered: BatchResults,
-    /// Whether the rows are twins, which must be repeated together until all have an answer.
-    is_indivisible: bool,
 }
 
 struct PendingRow {
@@ -236,9 +230,6 @@ struct PendingRow {
 struct BatchResults {
     stored: u64,
     duplicate: u64,
-    /// How many of the stored rows may be duplicates, because the edge has withheld their exact
-    /// result.
-    withheld: u64,
     refused: Vec<RefusedLine>,
     unknown: u64,
     places: Places,
@@ -256,12 +247,11 @@ struct BatchResults {
 pub async fn transfer<S: Sink>(
     sink: Arc<S>,
     source: Source,
-    digest: Digest,
     (journal, refused): (&mut Journal, &mut RefusedRows),
     pace: Pace,
     watch: impl FnMut(&Summary),
 ) -> Result<Summary, Failure> {
-    let result = send_due(sink, source, digest, journal, refused, pace, watch).await;
+    let result = send_due(sink, source, journal, refused, pace, watch).await;
     // Save the progress even after a failure, so that the next run continues from here.
     let saved = journal.save().map_err(|error| journal_failed(&error));
     let mut summary = result?;
@@ -273,7 +263,6 @@ pub async fn transfer<S: Sink>(
 async fn send_due<S: Sink>(
     sink: Arc<S>,
     mut source: Source,
-    digest: Digest,
     journal: &mut Journal,
     refused: &mut RefusedRows,
     pace: Pace,
@@ -290,7 +279,6 @@ async fn send_due<S: Sink>(
     });
 
     let mut ended = false;
-    let mut has_withheld = false;
     loop {
         while !ended && calls.len() < pace.in_flight {
             let lines = next_lines(&mut source, journal, &mut summary)
@@ -300,8 +288,7 @@ async fn send_due<S: Sink>(
                 break;
             }
 
-            let file = journal.has_line_ids().then_some(&digest);
-            let batch = Batch::from_lines(batches, lines, file);
+            let batch = Batch::from_lines(batches, lines);
             batches += 1;
             calls.spawn(batch.send(Arc::clone(&edge)));
         }
@@ -312,7 +299,6 @@ async fn send_due<S: Sink>(
 
         let mut batch = edge.finished(done)?;
         summary.add(&batch.answered);
-        has_withheld |= batch.answered.withheld > 0;
 
         journal.add_jurisdictions(&batch.answered.jurisdictions);
 
@@ -333,59 +319,7 @@ async fn send_due<S: Sink>(
         watch(&summary);
     }
 
-    let may_have_lost = summary.duplicate > 0 || summary.skipped > 0 || has_withheld;
-    if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && source.has_records() {
-        send_twins(&edge, source, digest, journal.options(), &mut summary).await?;
-    }
-
     Ok(summary)
-}
-
-/// Sends each group of twins again in one call, so that the edge tells them apart. Rows that it
-/// stores only now no longer count as duplicates.
-async fn send_twins<S: Sink>(
-    edge: &Arc<Edge<S>>,
-    source: Source,
-    digest: Digest,
-    options: &str,
-    summary: &mut Summary,
-) -> Result<(), Failure> {
-    let file = source.path().to_owned();
-    let source = source
-        .rewind()
-        .map_err(|failure| edge.import_failure(failure))?;
-    let mut twins = Twins::new(source, summary.skipped > 0);
-
-    let mut calls = JoinSet::new();
-    loop {
-        while summary.unknown == 0
-            && calls.len() < edge.pace.in_flight
-            && let Some(records) = twins
-                .next_call(|| salt::load_or_replace(&file, digest, options))
-                .map_err(|error| twins_failed(&error))?
-        {
-            calls.spawn(Batch::of_twins(records).send(Arc::clone(edge)));
-        }
-
-        let Some(done) = calls.join_next().await else {
-            return Ok(());
-        };
-
-        let answered = edge.finished(done)?.answered;
-        let repaired = summary.duplicate.min(answered.stored - answered.withheld);
-        summary.stored += repaired;
-        summary.duplicate -= repaired;
-        summary.unknown += answered.unknown;
-    }
-}
-
-fn twins_failed(error: &std::io::Error) -> Failure {
-    Failure::new(
-        FailureKind::Unknown,
-        "the import may have taken a few rows for repetitions",
-        format!("cannot compare the file's rows in temporary files beside it: {error}"),
-        "make room in the file's folder, then run the same import again",
-    )
 }
 
 /// Reads the next batch of rows to send. The batch is empty at the end of the file.
@@ -498,22 +432,17 @@ pub fn journal_failed(error: &std::io::Error) -> Failure {
 }
 
 impl Batch {
-    /// Creates a batch from `lines`. If `file` is given, records without an id get one that is
-    /// derived from that digest and their line.
-    fn from_lines(number: u64, lines: Vec<Line>, file: Option<&Digest>) -> Self {
+    fn from_lines(number: u64, lines: Vec<Line>) -> Self {
         let mut batch = Self {
             number,
             last: lines.last().map_or(0, |line| line.number - 1),
             pending: Vec::new(),
             answered: BatchResults::default(),
-            is_indivisible: false,
         };
 
         for line in lines {
             match line.record {
-                Ok(mut record) => {
-                    let of_line = || file.map(|file| record_id(file, line.number));
-                    record.id = record.id.or_else(of_line);
+                Ok(record) => {
                     batch.pending.push(PendingRow {
                         line: line.number,
                         record,
@@ -532,20 +461,6 @@ impl Batch {
         }
 
         batch
-    }
-
-    /// Creates a batch of rows that have been sent before, so that their refusals are already kept.
-    fn of_twins(records: Vec<RecordInput>) -> Self {
-        let row = |record| PendingRow {
-            line: 0,
-            record,
-            written: Written::Json(Vec::new()),
-        };
-        Self {
-            pending: records.into_iter().map(row).collect(),
-            is_indivisible: true,
-            ..Self::from_lines(0, Vec::new(), None)
-        }
     }
 
     async fn send<S: Sink>(mut self, edge: Arc<Edge<S>>) -> Result<Self, Failure> {
@@ -609,14 +524,6 @@ impl Batch {
             ));
         }
 
-        let is_open = |result: &RecordResult| {
-            let code = result.error.as_ref().map(|error| &error.code);
-            result.status == RecordStatus::Unknown || code == Some(&FieldErrorCode::ShardRefused)
-        };
-        if self.is_indivisible && results.iter().any(is_open) {
-            return Ok(());
-        }
-
         for (mut row, result) in std::mem::take(&mut self.pending).into_iter().zip(results) {
             self.answered.jurisdictions.extend(result.custody);
             if matches!(
@@ -628,10 +535,7 @@ impl Batch {
             }
 
             match result.status {
-                RecordStatus::Stored => {
-                    self.answered.stored += 1;
-                    self.answered.withheld += u64::from(result.id.is_none());
-                }
+                RecordStatus::Stored => self.answered.stored += 1,
                 RecordStatus::Duplicate => self.answered.duplicate += 1,
                 RecordStatus::Unknown => self.pending.push(row),
                 RecordStatus::Refused => {

@@ -2,7 +2,6 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
-use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
@@ -179,8 +178,8 @@ async fn rows_that_are_refused_again_go_to_the_next_file() {
 
     let files = std::fs::read_dir(folder.path()).unwrap().count();
     assert_eq!(
-        files, 7,
-        "the original, and three files with their checksums"
+        files, 10,
+        "the original, three files with their checksums, and the salts of three imports"
     );
 }
 
@@ -188,11 +187,8 @@ async fn rows_that_are_refused_again_go_to_the_next_file() {
 async fn the_same_file_goes_into_every_cluster() {
     let folder = tempfile::tempdir().unwrap();
     let path = file(&folder, 5);
-    let text = std::fs::read_to_string(&path).unwrap();
-    let longer = format!("{text}a9,FR,+33600000009,2026-12-21T08:00:00Z\n");
     let edges = ["a", "b"].map(|cluster| (cluster, Arc::new(FakeEdge::default())));
-    for (text, stored) in [(text, 5), (longer, 1)] {
-        std::fs::write(&path, text).unwrap();
+    for stored in [5, 0] {
         for (cluster, edge) in &edges {
             let summary = import_as(edge, &path, Default::default(), cluster)
                 .await
@@ -238,73 +234,4 @@ async fn an_edge_that_took_records_is_waited_for_and_no_other() {
     });
     let failure = import(&wrong, &file(&folder, 1)).await.unwrap_err();
     assert_eq!(failure.kind, FailureKind::Unreachable, "nothing was sent");
-}
-
-/// Returns the distinct pairs of an account and an address that an edge has stored.
-fn stored_logins(edge: &FakeEdge) -> BTreeSet<(String, String)> {
-    let login = |(_, record): &(_, RecordInput)| {
-        (record.account.clone(), record.ip.clone().unwrap().address)
-    };
-    edge.stored.lock().unwrap().values().map(login).collect()
-}
-
-/// Each account has many addresses of one instant, spread over the file and written in two ways.
-/// The cases are a file that does not fit into memory, groups that exceed a call, and a group that
-/// exceeds the memory.
-#[tokio::test]
-async fn no_row_is_taken_for_its_twin() {
-    for (accounts, addresses) in [(3, 900), (2, 1100), (1, 2300)] {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("logins.csv");
-        let mut text = "account,residence,address,seen_at\n".to_owned();
-        let rows = accounts * addresses;
-        for row in 0..rows {
-            let account = row % accounts;
-            let address = 1 + row / accounts;
-            let at = ["2026-12-21T08:00:00Z", "2026-12-21 09:00:00+01:00"][address % 2];
-            writeln!(text, "a{account},FR,2001:db8:{address:x}::a1b2:c3d4,{at}").unwrap();
-        }
-
-        std::fs::write(&path, text).unwrap();
-
-        // Earlier releases sent each call once, and lost some rows.
-        let released = Arc::new(FakeEdge::default());
-        let source = Source::open(&path).unwrap();
-        let records = Vec::from_iter(source.map(|line| line.unwrap().record.unwrap()));
-        for call in records.chunks(BATCH_RECORDS) {
-            released.put(call.to_vec()).await.unwrap();
-        }
-
-        assert!(
-            stored_logins(&released).len() < rows,
-            "no ids collide in {rows} rows"
-        );
-
-        // The last import stops at its first call with twins, and is resumed.
-        let stopped = Arc::new(FakeEdge {
-            stop_after: Some(rows.div_ceil(BATCH_RECORDS) as u32),
-            ..FakeEdge::default()
-        });
-        for is_resumed in [false, true] {
-            let edges = if is_resumed {
-                assert_eq!(
-                    import(&stopped, &path).await.unwrap_err().kind,
-                    FailureKind::Unknown
-                );
-                vec![restarted(&stopped)]
-            } else {
-                vec![Arc::new(FakeEdge::default()), Arc::clone(&released)]
-            };
-
-            for edge in edges {
-                let summary = import(&edge, &path).await.unwrap();
-                assert_eq!(summary.skipped > 0, is_resumed);
-                assert_eq!(summary.answered() + summary.skipped, rows as u64);
-                assert_eq!(stored_logins(&edge).len(), rows);
-                let count = edge.count();
-                assert_eq!(import(&edge, &path).await.unwrap().stored, 0);
-                assert_eq!(edge.count(), count, "a second import stores nothing");
-            }
-        }
-    }
 }

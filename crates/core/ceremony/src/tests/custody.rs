@@ -58,15 +58,10 @@ fn the_settings_on_custody_reach_the_edge() {
 }
 
 #[test]
-fn an_edge_conceals_numbers_only_on_request() {
-    for (settings, expected) in [
-        (DEFAULT_SETTINGS, None),
-        ("edge.conceal_addresses = true", None),
-        ("edge.conceal_numbers = true", Some(true.into())),
-    ] {
-        let mut generated = edge_configuration(&bundle("FR", settings).unwrap());
-        assert_eq!(generated.remove("conceal_numbers"), expected, "{settings}");
-    }
+fn the_settings_on_concealment_of_an_earlier_release_reach_no_edge() {
+    let settings = "[edge]\nconceal_addresses = false\nconceal_numbers = true";
+    let generated = edge_configuration(&bundle("FR", settings).unwrap());
+    assert!(generated.keys().all(|key| !key.contains("conceal")));
 }
 
 #[test]

@@ -7,11 +7,10 @@
 //! number.
 //!
 //! Imported files and HTTP calls take the same path: a [`RecordRow`] or JSON is read into a
-//! `RecordInput`, which [`identify`] then checks.
+//! `RecordInput`, which [`normalise`](normalise()) then checks.
 
 mod account;
 mod address;
-mod content;
 mod custody;
 mod deletion;
 mod ending;
@@ -20,6 +19,7 @@ mod instant;
 mod json;
 mod numbering;
 mod phone;
+mod record_key;
 // This is public only for `bailiwick-edge`.
 #[doc(hidden)]
 pub mod record_text;
@@ -37,7 +37,6 @@ pub mod written_value;
 
 pub use address::{Endpoint, RangePolicy, parse_address, parse_endpoint};
 pub use bailiwick_api::edge::CustodyBasis;
-pub use content::{ContentTag, RecordKey};
 pub use custody::{Rules, Unplanned, Unserved};
 pub use deletion::{NormalisedDeletion, parse_deletion};
 pub use ending::{NormalisedEnding, former_ending, former_ending_anywhere, normalise_ending};
@@ -47,6 +46,7 @@ pub use json::{
 };
 pub use numbering::numbering_plans;
 pub use phone::{E164, may_be_phone, parse_phone};
+pub use record_key::RecordKey;
 pub use row::RecordRow;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode as Code, IpInput, PhoneInput, RecordInput};
@@ -153,24 +153,6 @@ pub fn normalise(
         None => rng.fill_bytes(&mut record.id.0),
     }
     Ok(record)
-}
-
-/// Normalises one record for a service whose callers may send it more than once. If the caller gave
-/// no id, the id is derived from the record's content. Also returns the record's content tag, which
-/// does not depend on the id.
-///
-/// # Errors
-/// As [`normalise`].
-pub fn identify(
-    input: RecordInput,
-    rules: &Rules,
-    now: Timestamp,
-    key: &RecordKey,
-) -> Result<(NormalisedRecord, ContentTag), FieldError> {
-    let (id, mut record) = validate(&input.into(), rules, now)?;
-    let derived = key.id_of(&record);
-    record.id = id.unwrap_or(derived);
-    Ok((record, ContentTag::from_derived_id(&derived)))
 }
 
 /// Validates the input. Returns the caller's id, if any, and the record with an all-zero

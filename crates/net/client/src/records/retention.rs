@@ -1,7 +1,7 @@
 //! Checks whether a record is already past its retention time when it is submitted. The vaults'
 //! next deletion sweep would remove such a record, so it must not be reported as stored.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
@@ -105,13 +105,12 @@ pub fn check_retention(
 /// Finds the phone numbers that a later one of `records` replaced so long ago that the vaults would
 /// delete them immediately. Returns each one's index with the reason for refusing it.
 ///
-/// If the numbers `are_concealed`, their digits must not decide what is stored, so a repetition
-/// replaces a confirmation too.
+/// # Security
+/// The digits must not decide what is stored, so a repetition replaces a confirmation too.
 pub fn replaced_numbers<'a>(
     records: impl IntoIterator<Item = (usize, &'a NormalisedRecord)>,
     terms: &BTreeMap<Jurisdiction, RetentionTerms>,
     now: Timestamp,
-    are_concealed: bool,
 ) -> Vec<(usize, FieldError)> {
     let mut accounts = BTreeMap::<_, Vec<_>>::new();
     for (index, record) in records {
@@ -123,36 +122,17 @@ pub fn replaced_numbers<'a>(
             accounts
                 .entry((record.custody, record.account.as_str()))
                 .or_default()
-                .push((phone.confirmed_at.minute(), phone.digits.as_str(), index));
+                .push((phone.confirmed_at.minute(), index));
         }
     }
 
     let mut refused = Vec::new();
     for ((custody, _), mut numbers) in accounts {
         numbers.sort_unstable();
-
-        // Going backwards in time, track the phone numbers that the account confirmed in every
-        // later minute that has records. Any other number has been replaced.
-        let mut unbroken: Option<BTreeSet<&str>> = None;
-        for minute in numbers.chunk_by(|a, b| a.0 == b.0).rev() {
-            let mut kept = BTreeSet::new();
-            for &(_, digits, index) in minute {
-                if unbroken
-                    .as_ref()
-                    .is_none_or(|later| !are_concealed && later.contains(digits))
-                {
-                    kept.insert(digits);
-                } else {
-                    let terms = &terms[&custody];
-                    refused.push((
-                        index,
-                        past_retention(custody, terms, Category::Phone, "replaced"),
-                    ));
-                }
-            }
-
-            unbroken = Some(kept);
-        }
+        let last = numbers.last().map(|(minute, _)| *minute);
+        let error = past_retention(custody, &terms[&custody], Category::Phone, "replaced");
+        let replaced = numbers.iter().filter(|(minute, _)| Some(*minute) != last);
+        refused.extend(replaced.map(|(_, index)| (*index, error.clone())));
     }
 
     refused
@@ -265,22 +245,13 @@ mod tests {
             Ok(())
         );
 
-        let refused: Vec<_> = replaced_numbers(
-            records.iter().enumerate(),
-            &[(germany, terms)].into(),
-            now,
-            false,
-        )
-        .into_iter()
-        .map(|(index, error)| (index, error.to_string()))
-        .collect();
+        let refused: Vec<_> =
+            replaced_numbers(records.iter().enumerate(), &[(germany, terms)].into(), now)
+                .into_iter()
+                .map(|(index, error)| (index, error.to_string()))
+                .collect();
 
         let reason = "phone.confirmed_at: past its retention: DE keeps a phone number for 180 days after it was replaced";
-        assert_eq!(refused, [(2, reason.to_owned())]);
-
-        let terms = [(germany, terms)].into();
-        let concealed = replaced_numbers(records.iter().enumerate(), &terms, now, true);
-        let refused: Vec<usize> = concealed.iter().map(|(index, _)| *index).collect();
-        assert_eq!(refused, [1, 2]);
+        assert_eq!(refused, [2, 1].map(|index| (index, reason.to_owned())));
     }
 }

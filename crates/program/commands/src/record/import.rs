@@ -11,13 +11,14 @@ use std::time::{Duration, Instant};
 use bailiwick_api::edge::CheckReply;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
-use bailiwick_daemon::failure::{Failure, FailureKind};
+use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_daemon::terminal;
 use bailiwick_import::columns::Mapping;
 use bailiwick_import::dry_run::{Checked, check, check_endings};
 use bailiwick_import::edge_sink::EdgeSink;
 use bailiwick_import::journal::{Journal, check_folder};
 use bailiwick_import::refused::RefusedRows;
+use bailiwick_import::rivals::Rivals;
 use bailiwick_import::salt;
 use bailiwick_import::source::{Reading, Source};
 use bailiwick_import::survey::{Survey, survey};
@@ -25,7 +26,7 @@ use bailiwick_import::text::encoding;
 use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
-use bailiwick_types::{Category, Digest, Jurisdiction};
+use bailiwick_types::{Digest, Jurisdiction};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
@@ -45,14 +46,15 @@ Columns, in any order; upper and lower case, spaces and underscores do not matte
   phone, confirmed_at            a phone number with its plus, and when it was confirmed
   address, port, seen_at         an IP address, its source port, and when it was seen
   transport, event, accuracy_ms  tcp or udp; login, session or message; the clock's error (tcp, login and 0 when absent)
-  id                             the record's id (a UUID); by default it is derived from the record's content
+  id                             the record's id (a UUID); by default it is drawn for the row's place in this file
 A row with a phone number and an address is two records. A row that is already past its retention is refused.
 
 With --numbers, each row states an account's phone number, and the row with the latest since wins:
   account, residence             as above, and both are required
   number, since                  the number, or an empty cell if the account no longer has one; and when that last changed
   former_custody                 the previous residence, after a move (optional)
-Such a file needs no ids, and can be imported any number of times.
+Such a file needs no ids, and can be imported any number of times. Rows that give one account different numbers with the \
+same since are all refused.
 
 Times (confirmed_at, seen_at, since):
   2026-12-20T08:00:00Z, 2026-12-20 09:00+01, 2026-12-20 08:00 UTC, 2026/12/20 08:00
@@ -74,8 +76,9 @@ Refused rows are kept beside the file, each with the reason. Correct them there 
 have changed is never replaced: later refusals go to a new one. The checksum beside it (.sha256) tells the next import \
 whether you have changed the file; delete both when you are done.
 
-Stored records are never changed. If you import a record again with another residence, time or number, it is stored a \
-second time. If the edge conceals the values, an unchanged file is refused with other options. A changed one is refused if it has concealed numbers, and is otherwise stored whole.
+Stored records are never changed. Rows without an id are recognised by their places in the file and by FILE.salt, so move \
+that with the file. An unchanged file is refused with other options. A changed one is refused if it has phone numbers, and is \
+otherwise stored whole.
 
 With an intake profile, `bailiwick record list --subject ACCOUNT` shows what was stored.";
 
@@ -91,11 +94,11 @@ pub struct ImportOptions {
     pub dry_run: bool,
     /// State accounts' phone numbers. The file has the columns account, residence, number and
     /// since, and may have former_custody. An empty number ends the one that the account had.
-    #[arg(long, conflicts_with_all = ["endings", "line_ids"])]
+    #[arg(long, conflicts_with = "endings")]
     pub numbers: bool,
     /// End phone numbers instead of storing records. The file has the columns account, residence
-    /// and ended_at. With a column phone, or the id of a record, a row ends only that number. An
-    /// edge that conceals numbers refuses a row with a phone.
+    /// and ended_at. With the id of a record, a row ends only that number. With a phone and no id,
+    /// it only puts the account's number in doubt.
     #[arg(long)]
     pub endings: bool,
     /// What a column with another heading contains; leave the right side empty to ignore the
@@ -105,10 +108,6 @@ pub struct ImportOptions {
     /// Ignore all columns that are not fields of a record.
     #[arg(long)]
     pub ignore_unknown: bool,
-    /// Derive the ids of records from the file and their line, as the first release did. Use this
-    /// for an unchanged file which that release has imported, if its .progress file is gone.
-    #[arg(long, conflicts_with = "endings")]
-    pub line_ids: bool,
     /// The encoding of a file that is not Unicode, such as windows-1252.
     #[arg(long, value_name = "NAME")]
     pub encoding: Option<String>,
@@ -179,10 +178,9 @@ pub(super) async fn run(
     let disk = |error| Failure::file(file, &error);
     let mut journal = Journal::open(file, survey.digest, described.cluster.clone())
         .map_err(disk)?
-        .with_options(options.reading())
-        .with_line_ids(options.line_ids);
+        .with_options(options.reading());
 
-    for warning in warnings(options, &survey, &reading, &journal) {
+    for warning in warnings(&survey, &reading) {
         terminal::note(&warning);
     }
 
@@ -190,53 +188,17 @@ pub(super) async fn run(
         note_unsearchable(&survey, &described);
     }
 
-    let concealed = concealed_kinds(&survey, &described);
-    let needs_salt =
-        !options.endings && !options.numbers && !concealed.is_empty() && survey.without_id > 0;
-    if needs_salt && journal.has_line_ids() {
-        return Err(Failure::usage(
+    if options.numbers {
+        let rivals = Rivals::find(Source::open_as(file, &reading)?, survey.rows);
+        source = source.without_rivals(rivals.or_usage(
             format!("nothing of {} was imported", file.display()),
-            "the edge conceals the file's values, but the first release's ids depend on the file's content, and \
-             would let them be tested",
-            format!(
-                "leave --line-ids out and delete {}.progress, which stores that release's records again; or use \
-                 an edge without `conceal_addresses` and `conceal_numbers`",
-                file.display()
-            ),
-        ));
+            "make room for 24 bytes for each row in the folder for temporary files (TMPDIR)",
+        )?);
     }
 
+    let needs_salt = !options.endings && !options.numbers && survey.without_id > 0;
     if needs_salt {
-        let checked = salt::check(file, survey.digest, &options.reading());
-        match checked.and_then(|()| salt::check_numbers(file, survey.digest, &concealed)) {
-            Err(failure) if options.dry_run => {
-                terminal::note(&format!(
-                    "an import would refuse this file: {}",
-                    failure.why
-                ));
-            }
-            checked => checked?,
-        }
-
-        if concealed == [Category::Ip] && salt::has_changed(file, survey.digest) {
-            terminal::note(&format!(
-                "{} has changed since an earlier import. Concealed addresses that both versions have are stored \
-                 twice, unless their rows have an id",
-                file.display()
-            ));
-        }
-
-        let values = match concealed[..] {
-            [Category::Ip] => "IP addresses",
-            [Category::Phone] => "phone numbers",
-            _ => "phone numbers and IP addresses",
-        };
-
-        terminal::note(&format!(
-            "the edge conceals {values}, so it recognises them only by their places in this file. If you \
-             rename the file or delete {}.salt, the next import stores them again",
-            file.display()
-        ));
+        check_earlier_import(options, &survey)?;
     }
 
     if options.dry_run {
@@ -272,7 +234,7 @@ pub(super) async fn run(
         let salt =
             salt::load_or_save(file, survey.digest, options.reading(), fresh).map_err(disk)?;
         has_new_salt = salt == fresh;
-        source = source.with_salt(salt, concealed);
+        source = source.with_salt(salt);
     }
 
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
@@ -298,7 +260,7 @@ pub(super) async fn run(
     );
 
     let kept = (&mut journal, &mut refused);
-    let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
+    let moved = transfer(sink, source, kept, pace, watch).await;
     progress.end();
 
     let elapsed = begun.elapsed();
@@ -345,20 +307,35 @@ pub(super) async fn run(
     refused_rows(&summary, survey.rows, &remedy)
 }
 
-/// Returns the kinds of the file's records that the edge conceals.
-fn concealed_kinds(survey: &Survey, edge: &CheckReply) -> Vec<Category> {
-    let numbers = (survey.has_numbers && edge.conceals_numbers).then_some(Category::Phone);
-    let addresses = (survey.has_addresses && edge.conceals_addresses).then_some(Category::Ip);
-    numbers.into_iter().chain(addresses).collect()
+/// Refuses a file whose records an earlier import has stored under other ids, or warns if their
+/// copies are harmless.
+fn check_earlier_import(options: &ImportOptions, survey: &Survey) -> Result<(), Failure> {
+    let file = &options.file;
+    let mut checked = salt::check(file, survey.digest, &options.reading());
+    if survey.has_numbers {
+        checked = checked.and_then(|()| salt::check_numbers(file, survey.digest));
+    } else if salt::has_changed(file, survey.digest) {
+        terminal::note(&format!(
+            "{} has changed since an earlier import. Addresses that both versions have are stored twice, \
+             unless their rows have an id",
+            file.display()
+        ));
+    }
+
+    match checked {
+        Err(failure) if options.dry_run => {
+            terminal::note(&format!(
+                "an import would refuse this file: {}",
+                failure.why
+            ));
+            Ok(())
+        }
+        checked => checked,
+    }
 }
 
 /// Lists the warnings that the user should see before an import stores any record.
-fn warnings(
-    options: &ImportOptions,
-    survey: &Survey,
-    reading: &Reading,
-    journal: &Journal,
-) -> Vec<String> {
+fn warnings(survey: &Survey, reading: &Reading) -> Vec<String> {
     let mut warnings = Vec::new();
     let ignored = reading.mapping.ignored();
     if !ignored.is_empty() {
@@ -374,20 +351,6 @@ fn warnings(
              them, and an order must name them as account(ID)",
             survey.guessable_accounts
         ));
-    }
-
-    // The first release chose an imported file's format by its name, and had no options for reading
-    // it.
-    let ending = options.file.extension().and_then(|ending| ending.to_str());
-    let was_readable = matches!(ending, Some("csv" | "ndjson" | "jsonl"))
-        && options.reading().is_empty()
-        && !options.ignore_unknown;
-    if was_readable && survey.without_id > 0 && journal.may_have_lost_line_ids() {
-        warnings.push(
-            "the first release of Bailiwick has imported files from this folder. If it imported this one too, \
-             its records would be stored twice: stop, and add --line-ids"
-                .to_owned(),
-        );
     }
 
     warnings

@@ -11,6 +11,8 @@ use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
 use bailiwick_client::case_hash::logged_case;
 use bailiwick_client::intake::Intake;
+use bailiwick_client::normalise::format_record_id;
+use bailiwick_client::sealing::random_record_id;
 use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_daemon::{runtime, terminal};
 use bailiwick_envelope::letter_case::all_spellings;
@@ -69,7 +71,7 @@ pub struct PutOptions {
     #[arg(long)]
     pub at: String,
     /// The record's id (a lower-case UUID). Sending the same id again does not store the record
-    /// twice.
+    /// twice. By default it is random.
     #[arg(long)]
     pub id: Option<String>,
 }
@@ -115,10 +117,19 @@ pub fn run(verb: &RecordVerb, global: &GlobalOptions) -> Result<(), Failure> {
 }
 
 async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<(), Failure> {
-    let record = record_of(options)?;
+    let draw = || format_record_id(&random_record_id());
+    let id = options.id.clone().unwrap_or_else(draw);
+    let record = record_of(options, id.clone())?;
+    let retry = format!("repeat the same command with --id {id}");
+    let advise = |failure: Failure| match failure.kind {
+        FailureKind::Unknown => Failure::new(failure.kind, failure.what, failure.why, &retry),
+        _ => failure,
+    };
+
     let Some(result) = EdgeSink::new(edge(profile)?)
         .put(vec![record])
-        .await?
+        .await
+        .map_err(advise)?
         .into_iter()
         .next()
     else {
@@ -126,7 +137,7 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
         return Err(Failure::refused(
             "the record may or may not be stored",
             why,
-            "run it again with --id",
+            retry,
         ));
     };
 
@@ -164,22 +175,19 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             Err(Failure::refused("the record was refused", why, remedy))
         }
         RecordStatus::Unknown => {
-            let id = result
-                .id
-                .map_or_else(String::new, |id| format!(" with --id {id}"));
             let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
 
             Err(Failure::new(
                 FailureKind::Unknown,
                 "the record may be stored",
                 result.error.map_or_else(lost, |error| error.to_string()),
-                format!("repeat the same command{id}"),
+                retry,
             ))
         }
     }
 }
 
-fn record_of(options: &PutOptions) -> Result<RecordInput, Failure> {
+fn record_of(options: &PutOptions, id: String) -> Result<RecordInput, Failure> {
     let ip = match &options.address {
         None => None,
         Some(address) => Some(IpInput {
@@ -196,11 +204,10 @@ fn record_of(options: &PutOptions) -> Result<RecordInput, Failure> {
         number: number.clone(),
         confirmed_at: options.at.clone(),
     });
-    let id = options.id.clone();
     let account = options.account.clone();
 
     Ok(RecordInput {
-        id,
+        id: Some(id),
         account,
         residence: options.residence.clone(),
         phone,

@@ -33,7 +33,7 @@ use crate::layout::{BACKEND, INTAKE, Layout, RECIPIENT, name, reviewers};
 use crate::mail::MailedOrder;
 use crate::mailbox::prosecutors_order;
 use crate::people::{MAILING_COURT, officer};
-use crate::stage::{Window, put_batch};
+use crate::stage::{Window, put_batch, random_id};
 
 /// The timeout for the approvers to release their shares once both committees have approved.
 const PATIENCE: Duration = Duration::from_secs(20);
@@ -119,7 +119,7 @@ async fn make_order(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
 fn record(account: &str, window: Window) -> RecordInput {
     let confirmed_at = Timestamp::from_seconds(window.from.seconds()).to_string();
     RecordInput {
-        id: None,
+        id: Some(random_id()),
         account: account.to_owned(),
         residence: Some(FORUM.0.to_owned()),
         phone: Some(PhoneInput {

@@ -6,7 +6,7 @@ use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 use bailiwick_types::Timestamp;
 use bailiwick_types::time::MICROS_PER_MINUTE;
 
-use crate::stage::Window;
+use crate::stage::{Window, random_id};
 
 /// The account whose records the demonstration's main request discloses.
 pub(super) const SUBJECT: &str = "alice";
@@ -23,7 +23,7 @@ fn text(instant: Timestamp) -> String {
 
 fn ip(account: &str, residence: &str, address: String, port: u32, at: Timestamp) -> RecordInput {
     RecordInput {
-        id: None,
+        id: Some(random_id()),
         account: account.to_owned(),
         residence: Some(residence.to_owned()),
         phone: None,
@@ -44,7 +44,7 @@ fn phone(account: &str, residence: &str, number: String, at: Timestamp) -> Recor
         confirmed_at: text(at),
     };
     RecordInput {
-        id: None,
+        id: Some(random_id()),
         account: account.to_owned(),
         residence: Some(residence.to_owned()),
         phone: Some(phone),

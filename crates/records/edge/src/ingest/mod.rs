@@ -161,7 +161,7 @@ async fn ingest(
     Ok((status(&reply), Json(reply)).into_response())
 }
 
-/// Parses and validates the events of a body, and identifies its records.
+/// Parses and validates the events of a body.
 pub(super) fn read_events(
     edge: &Edge,
     backend: &Name,
@@ -170,9 +170,7 @@ pub(super) fn read_events(
     let now = clock::now();
     let may_remove = !edge.config.store_only.contains(backend);
     let validate = |text: &RecordText<'_>| edge.validate(backend, text, now);
-    let mut events = Events::parse(body, may_remove, now, validate)?;
-    edge.identify(events.records.iter_mut().map(|(_, valid)| valid));
-    Ok(events)
+    Events::parse(body, may_remove, now, validate)
 }
 
 /// Returns whether a body is declared as protobuf. Such a body can contain JSON texts, of which

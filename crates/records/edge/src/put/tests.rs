@@ -1,14 +1,17 @@
 //! Runs a call through the edge's steps from its JSON body to a block's wire form, without vaults.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+use bailiwick_api::number_rows::rival_numbers;
+use bailiwick_client::normalise::Unserved;
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period, TrustRoster,
 };
 use bailiwick_envelope::details::AccountPadding;
+use bailiwick_envelope::ending::EndingKind;
+use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::proposal::{KeptDays, RetentionTerms};
 use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
 use bailiwick_testkit::parties::{france, name, trusted};
@@ -17,8 +20,10 @@ use bailiwick_threshold::{
     pseudonym,
 };
 use bailiwick_types::{RecordId, Role, Slot, Threshold};
+use serde_json::json;
 
 use super::*;
+use crate::endings::kind_of;
 use crate::ingest::read_events;
 use crate::number_rows::Translation;
 use crate::tests::start_edge;
@@ -124,14 +129,9 @@ fn production_body() -> String {
 }
 
 fn prepare(edge: &Edge, records: Vec<Admission>) -> PreparedCall {
-    prepare_under(edge, 1, records)
-}
-
-fn prepare_under(edge: &Edge, key: u16, mut records: Vec<Admission>) -> PreparedCall {
-    edge.identify(records.iter_mut().flatten());
     let choice = KeyChoice {
-        newest: key,
-        stored: key,
+        newest: 1,
+        stored: 1,
     };
     let keys = records.iter().flatten().map(|_| Ok(choice)).collect();
     edge.prepare(records, keys)
@@ -203,13 +203,10 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
     let record_key = &edge.record_key;
     for (place, prepared) in call.places.iter().zip(&call.records) {
         let record = &given[*place].as_ref().map_err(Clone::clone)?.record;
-        let id = record_key.id_of(record);
-        assert_eq!(prepared.record.record, id);
+        let id = prepared.record.record;
         assert_eq!(call.results[*place].id, Some(format_record_id(&id)));
         assert_eq!(prepared.record.subject, pseudonym(key, &record.account));
         assert_eq!(prepared.record.plaintext, record.plaintext);
-        assert_eq!(prepared.content, record_key.tag_of(record));
-        assert_eq!(prepared.number, record_key.number_tag(record));
         assert_eq!(prepared.rank, record_key.rank_of(&prepared.record));
 
         let identifier = Identifier::from_plaintext(&record.plaintext).pseudonym(key);
@@ -217,134 +214,6 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
         assert_eq!(prepared.account.as_ref(), Some(&record.account));
     }
 
-    Ok(())
-}
-
-/// Returns the ids of a call whose records are stored under the pseudonym key `number`.
-fn ids_of(edge: &Edge, number: u16, records: &[&str]) -> anyhow::Result<Vec<RecordId>> {
-    let body = format!(r#"{{"records":[{}]}}"#, records.join(","));
-    let records = edge.validate_batch(&name("backend-1"), body.as_bytes())?;
-    let call = prepare_under(edge, number, records);
-    Ok(call
-        .records
-        .iter()
-        .map(|prepared| prepared.record.record)
-        .collect())
-}
-
-/// Among a thousand values of one account and instant, about seven pairs derive the same id.
-#[test]
-fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let edge = sample_edge(folder.path())?;
-    let kinds: [fn(usize) -> String; 3] = [
-        |n| format!(r#""phone":{{"number":"+3361234{n:04}","confirmed_at""#),
-        |n| {
-            format!(
-                r#""ip":{{"address":"80.1.{}.{}","seen_at""#,
-                n / 250,
-                n % 250
-            )
-        },
-        |n| format!(r#""ip":{{"address":"2a01:cb00::{n}","seen_at""#),
-    ];
-
-    for (kind, key) in kinds.into_iter().flat_map(|kind| [(kind, 1), (kind, 2)]) {
-        let record = |n| {
-            format!(
-                r#"{{"account":"a","residence":"FR",{}:1700000000}}}}"#,
-                kind(n)
-            )
-        };
-        let records: Vec<String> = (0..RECORDS).map(record).collect();
-        let records: Vec<&str> = records.iter().map(String::as_str).collect();
-        let ids = ids_of(&edge, key, &records)?;
-        assert_eq!(BTreeSet::from_iter(&ids).len(), RECORDS);
-
-        let mut alone = BTreeMap::<RecordId, Vec<usize>>::new();
-        for (place, record) in records.iter().enumerate() {
-            alone
-                .entry(ids_of(&edge, key, &[record])?[0])
-                .or_default()
-                .push(place);
-        }
-
-        assert!(alone.len() < RECORDS, "no ids collide");
-        for (usual, places) in alone {
-            assert_eq!(ids.contains(&usual), places.len() == 1);
-
-            // Neither repetitions nor the call's other records change an id.
-            let (again, expected): (Vec<_>, Vec<_>) = places
-                .repeat(2)
-                .into_iter()
-                .map(|place| (records[place], ids[place]))
-                .unzip();
-            assert_eq!(ids_of(&edge, key, &again)?, expected);
-        }
-    }
-
-    Ok(())
-}
-
-/// The tag stays the usual one, or a record that is sent again with its returned id would be a
-/// conflict.
-#[test]
-fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let edge = sample_edge(folder.path())?;
-    let line = |n| {
-        let login = format!(r#""address":"2a01:cb00::{n}","seen_at":1700000000"#);
-        format!(r#"{{"account":"a","residence":"FR","ip":{{{login}}}}}"#)
-    };
-    let body = Vec::from_iter((0..2 * RECORDS).map(line)).join("\n");
-    let events = read_events(&edge, &name("shipper"), body.as_bytes()).expect("few enough");
-
-    let mut ids = BTreeSet::new();
-    let mut usual_ids = BTreeSet::new();
-    for (_, valid) in events.records {
-        let (id, tag) = edge.record_key.identify_as("a", &valid.record.plaintext);
-        let call = prepare(&edge, vec![Ok(valid)]);
-        assert_eq!(call.records[0].content, tag);
-        ids.insert(call.records[0].record.record);
-        usual_ids.insert(id);
-    }
-
-    assert!(usual_ids.len() < 2 * RECORDS, "no ids collide");
-    assert_eq!(ids.len(), 2 * RECORDS);
-    Ok(())
-}
-
-/// The vaults then refuse the second record as a conflict.
-#[test]
-fn different_values_keep_an_id_that_the_backend_gave_to_both() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let own = RecordId([5; 16]);
-    let [first, second] = [1, 2].map(|digit| {
-        let phone = format!(r#""number":"+3361234567{digit}","confirmed_at":1700000000"#);
-        format!(
-            r#"{{"id":"{}","account":"a","phone":{{{phone}}}}}"#,
-            format_record_id(&own)
-        )
-    });
-    let ids = ids_of(&sample_edge(folder.path())?, 1, &[&first, &second])?;
-    assert_eq!(ids, [own, own]);
-    Ok(())
-}
-
-/// Such a record gets a derived id. If it counted as having its own, each guess would be a new
-/// event.
-#[test]
-fn a_placeholder_for_an_id_does_not_hide_guesses() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let edge = sample_edge(folder.path())?;
-    let guess = |digits: usize| {
-        let phone = format!(r#""number":"+336123456{digits:02}","confirmed_at":"1700000000""#);
-        format!(r#"{{"id":"NULL","account":"a","phone":{{{phone}}}}}"#)
-    };
-    let guesses: Vec<String> = (0..10).map(guess).collect();
-    let body = format!(r#"{{"records":[{}]}}"#, guesses.join(","));
-    let call = prepare(&edge, edge.validate_batch(&name("thief"), body.as_bytes())?);
-    assert_eq!(call.guesses, [(8, Guess::Value), (9, Guess::Value)]);
     Ok(())
 }
 
@@ -436,8 +305,8 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
     let call = prepare(edge, validate()?);
     let refused = validate()?.remove(0)?;
-    let if_too_old = edge.confirmations_for_places(&refused.record, refused.is_concealed, None);
-    assert_eq!(if_too_old.is_empty(), !value.starts_with('+'));
+    let if_too_old = edge.confirmations_for_places(&event(&refused), None);
+    assert!(!if_too_old.is_empty());
 
     let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
         .records
@@ -449,8 +318,6 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     Ok((
         row,
         record.shard,
-        record.content,
-        record.number,
         record.rank,
         serde_json::to_string(&(&call.confirmations, if_too_old))?,
     ))
@@ -459,33 +326,24 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
 /// The holder of an edge's keys can run the edge on a guess, and compare the result with a vault's
 /// disk.
 #[test]
-fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
+fn an_edges_keys_cannot_tell_values_apart() -> anyhow::Result<()> {
     const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
     let folder = tempfile::tempdir()?;
-    let mut edge = sample_edge(folder.path())?;
-    let real = "80.1.2.3:40001";
-    for is_concealed in [false, true] {
-        edge.config.conceal_addresses = is_concealed;
-        for guess in [
-            "80.1.2.4:40001",
-            "80.1.2.3:40002",
-            "80.1.2.3",
-            "[2a01:cb00::7]:443",
-        ] {
-            let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
-            assert_eq!(is_same, is_concealed, "{guess}");
-        }
+    let edge = sample_edge(folder.path())?;
+    let stored = |id, value| stored_in_clear(&edge, id, value);
+    for (real, guess) in [
+        ("80.1.2.3:40001", "80.1.2.4:40001"),
+        ("80.1.2.3:40001", "80.1.2.3:40002"),
+        ("80.1.2.3:40001", "80.1.2.3"),
+        ("80.1.2.3:40001", "[2a01:cb00::7]:443"),
+        ("+33612345671", "+33798765432"),
+    ] {
+        assert!(stored(ID, real)? == stored(ID, guess)?, "{guess}");
 
         // Without an id, not even the right guess gives the stored values.
-        let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
-        assert_eq!(is_same, !is_concealed);
-    }
-
-    let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
-    for record in prepare(&edge, records).records {
-        let is_number = record.record.plaintext.category() == Category::Phone;
-        assert_eq!(record.content.0 != [0; 4], is_number);
-        assert_eq!(record.number != NumberTag::NONE, is_number);
+        for no_id in ["", "NULL"] {
+            assert!(stored(no_id, real)? != stored(no_id, real)?, "{real}");
+        }
     }
 
     Ok(())
@@ -497,10 +355,9 @@ fn translate(edge: &Edge, fields: &str) -> anyhow::Result<Translation> {
     Ok(edge.translate_rows(&name("backend-1"), body.as_bytes())?)
 }
 
-/// The edge does not have `conceal_numbers`. The account is a UUID, whose other case hears of the
-/// number.
+/// The account is a UUID, whose other case hears of the number.
 #[test]
-fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Result<()> {
+fn the_id_of_a_row_depends_only_on_its_account_and_time() -> anyhow::Result<()> {
     const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";
     let folder = tempfile::tempdir()?;
     let edge = sample_edge(folder.path())?;
@@ -509,8 +366,6 @@ fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Re
         let (_, record) = translate(&edge, &fields)?.records.remove(0);
         let call = prepare(&edge, vec![record]);
         let prepared = &call.records[0];
-        assert_eq!(prepared.content.0, [0; 4]);
-        assert_eq!(prepared.number, NumberTag::NONE);
 
         let confirmations = serde_json::to_string(&call.confirmations)?;
         anyhow::Ok((prepared.record.record, confirmations))
@@ -572,47 +427,81 @@ fn only_an_explicit_null_ends_a_number() -> anyhow::Result<()> {
 }
 
 #[test]
-fn an_edges_keys_cannot_tell_concealed_numbers_apart() -> anyhow::Result<()> {
-    const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
+fn a_row_whose_number_or_country_is_refused_still_ends_the_old_number() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let mut edge = sample_edge(folder.path())?;
-    let real = "+33612345671";
+    edge.rules.served.insert("DE".parse()?);
+    edge.rules.unserved = Unserved::Refuse;
+    let valid = Some("+33612345671");
+    for (residence, number, former, since, doubted, ended) in [
+        ("ES", valid, "DE", "1700000000", "", "DE"),
+        ("ES", None, "DE", "1700000000", "", "DE"),
+        ("FR", Some("0612"), "DE", "1700000000", "FR", "DE"),
+        ("FR", Some("0612"), "FR", "1700000000", "FR", ""),
+        ("FR", Some("0612"), "", "1700000000", "FR", ""),
+        ("FR", valid, "ES", "1700000000", "FR", ""),
+        ("ES", valid, "", "1700000000", "", ""),
+        ("FR", Some(""), "DE", "1700000000", "", ""),
+        ("FR", Some("#N/A"), "DE", "1700000000", "", ""),
+        ("ES", valid, "DE", "yesterday", "", ""),
+    ] {
+        let row = json!({"account": "a", "residence": residence, "number": number, "since": since, "former_custody": former});
+        let body = json!({ "numbers": [row] }).to_string();
+        let events = edge.translate_rows(&name("backend-1"), body.as_bytes())?;
+        assert!(matches!(events.records[..], [(0, Err(_))]), "{row}");
 
-    let guess = "+33798765432";
-    for is_concealed in [false, true] {
-        edge.config.conceal_numbers = is_concealed;
-        let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
-        assert_eq!(is_same, is_concealed);
-
-        // Without an id, not even the right guess gives the stored values.
-        let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
-        assert_eq!(is_same, !is_concealed);
-
-        let by_id = format!(r#""id":"{ID}","#);
-        let by_digits = format!(r#""number":"{real}","#);
-        for (naming, has_digits) in [
-            (String::new(), false),
-            (by_id.clone(), false),
-            (by_digits.clone(), true),
-            (by_id + &by_digits, true),
-        ] {
-            let ending =
-                format!(r#"{{"account":"a","residence":"FR",{naming}"ended_at":1700000000}}"#);
-            let ending = bailiwick_client::normalise::parse_ending(ending.as_bytes());
-            let error = edge.check_ending(ending).error;
-            assert_eq!(
-                error.as_ref().map(|error| error.code.as_str()),
-                (is_concealed && has_digits).then_some("concealed"),
-                "{naming}"
-            );
-        }
+        let doubts = events.doubts.iter().map(|doubt| doubt.custody.as_str());
+        let endings = events.endings.into_iter();
+        let endings = endings.filter_map(|(_, ending)| ending.residence);
+        assert_eq!(String::from_iter(doubts), doubted, "{row}");
+        assert_eq!(String::from_iter(endings), ended, "{row}");
     }
 
-    let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
-    for record in prepare(&edge, records).records {
-        let is_number = record.record.plaintext.category() == Category::Phone;
-        assert_eq!(record.content.0 == [0; 4], is_number);
-        assert_eq!(record.number, NumberTag::NONE);
+    Ok(())
+}
+
+#[test]
+fn different_numbers_of_one_account_and_instant_are_all_refused() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let rows = [
+        ("a", "+33612345671", "2026-01-02T03:00:00Z", true),
+        ("b", "+33612345672", "2026-01-02T03:00:00Z", false),
+        ("b", "+33 6 12 34 56 72", "2026-01-02T03:00:00Z", false),
+        ("a", "+33612345673", "2026-01-02T03:00:00.000001Z", false),
+        ("a", "+33612345671", "2026-01-02T03:00:00Z", true),
+        ("a", "+33612345672", "2026-01-02T04:00:00+01:00", true),
+    ];
+    let numbers = rows.map(|(account, number, since, _)| {
+        json!({"account": account, "residence": "FR", "number": number, "since": since})
+    });
+    let body = json!({ "numbers": numbers }).to_string();
+    let events = edge.translate_rows(&name("backend-1"), body.as_bytes())?;
+
+    let refusals = Vec::from_iter(events.records.into_iter().map(|(_, row)| row.err()));
+    let expected = rows.map(|(.., is_rival)| is_rival.then(|| rival_numbers("phone.number")));
+    assert_eq!(refusals, expected);
+    assert_eq!(events.doubts.len(), 3);
+    Ok(())
+}
+
+#[test]
+fn the_digits_of_an_ending_only_put_a_number_in_doubt() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let edge = sample_edge(folder.path())?;
+    let id = RecordId([5; 16]);
+    let by_id = format!(r#""id":"{}","#, format_record_id(&id));
+    let by_digits = r#""number":"+33612345671","#;
+    for (naming, expected) in [
+        (String::new(), EndingKind::AnyNumber),
+        (by_id.clone(), EndingKind::Record(id)),
+        (by_digits.to_owned(), EndingKind::Number(NumberTag::NONE)),
+        (by_id + by_digits, EndingKind::Record(id)),
+    ] {
+        let ending = format!(r#"{{"account":"a","residence":"FR",{naming}"ended_at":1700000000}}"#);
+        let ending = bailiwick_client::normalise::parse_ending(ending.as_bytes())?;
+        let ending = edge.validate_ending(&ending, clock::now())?;
+        assert_eq!(kind_of(&ending), expected, "{naming}");
     }
 
     Ok(())
@@ -641,9 +530,7 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
             tokio::time::sleep(Duration::from_millis(100)).await;
             patience.abandon(BTreeSet::from([france()]));
         };
-        let admitted = tokio::join!(edge.admit(&backend, records, &patience), notice)
-            .0
-            .ok()?;
+        let admitted = tokio::join!(edge.admit(&backend, records, &patience), notice).0;
         let events: Vec<Event<'_>> = admitted.records.iter().flatten().map(event).collect();
 
         edge.choose_keys(&events, &patience)

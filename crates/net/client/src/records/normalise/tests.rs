@@ -10,9 +10,8 @@ use bailiwick_envelope::record::{IpEvent, Plaintext, TransportProtocol};
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::{
-    CustodyBasis, NormalisedRecord, RangePolicy, RecordKey, RecordRow, Rules, Unserved,
-    format_record_id, identify, may_be_phone, normalise, parse_batch, parse_record,
-    parse_record_id,
+    CustodyBasis, NormalisedRecord, RangePolicy, RecordRow, Rules, Unserved, format_record_id,
+    may_be_phone, normalise, parse_batch, parse_record, parse_record_id,
 };
 
 fn now() -> Timestamp {
@@ -349,50 +348,11 @@ fn malformed_ids_accounts_and_residences() {
 }
 
 #[test]
-fn an_id_follows_from_every_field_of_the_record() {
-    let key = RecordKey::new([1; 32]);
-    let id = |input: RecordInput, key: &RecordKey| {
-        let (record, tag) = identify(input, &rules(), now(), key).expect("a record");
-        (record.id, tag)
-    };
-
-    let record = ip("8.8.8.8", Some(1));
-    let (first, tag) = id(record.clone(), &key);
-    assert_eq!(id(record.clone(), &key), (first, tag), "sent again");
-    assert_ne!(id(record.clone(), &RecordKey::new([2; 32])).0, first);
-
-    let changes: [fn(&mut RecordInput); 5] = [
-        |record| record.account.push('x'),
-        |record| record.ip.as_mut().expect("an address").port = Some(2),
-        |record| record.ip.as_mut().expect("an address").address = "8.8.4.4".to_owned(),
-        |record| record.ip.as_mut().expect("an address").accuracy_ms = 7,
-        |record| record.ip.as_mut().expect("an address").event = IpEvent::Message,
-    ];
-
-    for change in changes {
-        let mut other = record.clone();
-        change(&mut other);
-        assert_ne!(id(other, &key).0, first);
-    }
-
-    // With an id from the caller, different content keeps the id but changes the tag.
-    let named = |address: &str| RecordInput {
-        id: Some("0e3f5a1c-9d2b-4c6e-8f70-123456789abc".to_owned()),
-        ..ip(address, Some(1))
-    };
-    let first = id(named("8.8.8.8"), &key);
-    let other = id(named("8.8.4.4"), &key);
-    assert!(first.0 == other.0 && first.1 != other.1 && first.1 == tag);
-}
-
-#[test]
 fn normalising_a_record_is_idempotent() {
-    let key = RecordKey::new([1; 32]);
     for input in [ip("::ffff:8.8.8.8", Some(1)), phone("+33612345678")] {
-        let (record, tag) = identify(input, &rules(), now(), &key).expect("a record");
-        let again = identify(record.to_input(), &rules(), now(), &key).expect("the same");
-        assert_eq!((again.0.id, again.1), (record.id, tag));
-        assert!(again.0.to_input() == record.to_input());
+        let record = run(input, &rules()).expect("a record");
+        let again = run(record.to_input(), &rules()).expect("the same");
+        assert!(again.to_input() == record.to_input());
     }
 }
 
@@ -544,29 +504,6 @@ fn one_bad_record_refuses_only_itself() {
         ]
     );
     assert!(parse_record(GOOD.as_bytes()).is_ok());
-}
-
-#[test]
-fn number_tags_compare_only_within_one_account_and_key() {
-    let tag = |account: &str, number: &str, at: &str, key: u8| {
-        let mut input = phone(number);
-        input.account = account.to_owned();
-        input.phone.as_mut().expect("a number").confirmed_at = at.to_owned();
-        let key = RecordKey::new([key; 32]);
-        let (record, _) = identify(input, &rules(), now(), &key).expect("a record");
-        key.number_tag(&record)
-    };
-
-    let first = tag("alice", "+33612345678", "2026-01-01T00:00:00Z", 1);
-    let later = "2026-06-01T00:00:00Z";
-    for (other, is_same) in [
-        (tag("alice", "+33 6 12 34 56 78", later, 1), Some(true)),
-        (tag("alice", "+33612345679", later, 1), Some(false)),
-        (tag("bob", "+33612345678", later, 1), Some(false)),
-        (tag("alice", "+33612345678", later, 2), None),
-    ] {
-        assert_eq!(first.is_same_number(other), is_same);
-    }
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use std::sync::atomic::Ordering;
 
 use bailiwick_envelope::details::AccountPadding;
-use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
 use bailiwick_envelope::search::late_identifiers;
 use bailiwick_threshold::{BlockRecord, SealError};
@@ -14,6 +13,9 @@ use super::job::Job;
 use super::opening::{LaneState, Session};
 use crate::compat::BlockBytes;
 use crate::records::unconfirmed::SentBlock;
+
+/// The bytes that stand for a record without a content tag.
+const NO_CONTENT_TAG: [u8; 4] = [0; 4];
 
 /// Returns the padding of a block's account ids, or `None` if its records get no details.
 pub(super) async fn account_padding(
@@ -60,11 +62,11 @@ pub(super) fn seal(
     let padding = padding.unwrap_or(AccountPadding::Short);
     let sealer = &mut session.sealer;
     let block = sealer.seal_to_wire(&records, padding, version, now)?;
-    let contents: Vec<_> = prepared.iter().map(|record| record.content.0).collect();
     let bytes = BlockBytes {
         wire: block.bytes.into(),
-        contents: contents.into_flattened().into(),
-        numbers: all_or_none(prepared.iter().map(|record| record.number), NumberTag::NONE),
+        // A tag of a record's content or number would test a guess, so no record has one.
+        contents: NO_CONTENT_TAG.repeat(prepared.len()).into(),
+        numbers: Vec::new(),
         ranks: all_or_none(prepared.iter().map(|record| record.rank), Rank::NONE),
         has_tokens: block.has_tokens,
     };

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_types::limits::BLOCK_RECORDS;
@@ -19,7 +18,6 @@ use zeroize::Zeroizing;
 
 use super::job::Job;
 use super::{Appended, Sealed, Sealing, SealingError};
-use crate::normalise::ContentTag;
 use crate::records::claim::{Claim, answered};
 
 /// How long records may wait to be sealed. Opening a session can take over a minute, but backends
@@ -35,12 +33,6 @@ pub struct PreparedRecord {
     pub record: RecordToSeal,
     /// The number of the pseudonym key that its subject was derived with.
     pub pseudonym_version: u16,
-    /// The tag by which vaults tell a duplicate from a different record with the same id.
-    pub content: ContentTag,
-    /// The tag of a phone number ([`crate::normalise::RecordKey::number_tag`]). Without it, an
-    /// answer cannot tell whether a record outside its window confirmed the same number or changed
-    /// it.
-    pub number: NumberTag,
     /// The rank ([`crate::normalise::RecordKey::rank_of`]). Without it, vaults cannot order an
     /// account's records, endings and deletions within a minute.
     pub rank: Rank,
@@ -53,14 +45,12 @@ pub struct PreparedRecord {
 }
 
 impl PreparedRecord {
-    /// Creates a record that has no tags and no rank, and cannot be searched.
+    /// Creates a record that has no rank, and cannot be searched.
     pub fn new(shard: ShardId, record: RecordToSeal, pseudonym_version: u16) -> Self {
         Self {
             shard,
             record,
             pseudonym_version,
-            content: ContentTag::NONE,
-            number: NumberTag::NONE,
             rank: Rank::NONE,
             identifier: None,
             account: None,

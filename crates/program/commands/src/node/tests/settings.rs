@@ -100,7 +100,7 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
             "[console]\nlisten = '[::]:443'\ntls.key = 'k'",
             "`certificate`",
         ),
-        ("[edge]\nconceal_address = true", "`conceal_address`"),
+        ("[edge]\nunserverd = 'refuse'", "`unserverd`"),
         ("[public]\nsize_step = 1", "`listen`"),
         ("[public]\nlisten = '7431'", "public.listen: expected"),
         ("[public]\nlisten = '[::]:7411'", "on port 7411"),

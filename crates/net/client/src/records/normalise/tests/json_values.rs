@@ -2,15 +2,16 @@
 
 use bailiwick_api::edge::FieldError;
 
-use super::super::{RecordKey, identify, parse_record};
+use super::super::{parse_record, validate};
 use super::{now, rules};
 
 const RECORD: &str = r#"{"account":"4711","residence":"DE","ip":{"address":"2600::1:2345","port":51234,"transport":"tcp","event":"login","seen_at":"2026-11-24T07:00:00Z"}}"#;
 
-/// Returns the record in canonical form, with its id.
+/// Returns the record in canonical form, with zeros for a missing id.
 fn read(json: &str) -> Result<String, FieldError> {
     let (input, _) = parse_record(json.as_bytes())?.split();
-    let (record, _) = identify(input, &rules(), now(), &RecordKey::new([1; 32]))?;
+    let (id, mut record) = validate(&input.into(), &rules(), now())?;
+    record.id = id.unwrap_or(record.id);
     Ok(serde_json::to_string(&record.to_input()).expect("texts are JSON"))
 }
 
