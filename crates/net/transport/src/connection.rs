@@ -128,21 +128,11 @@ impl Connection {
         address: &'a str,
         tls: &'a Arc<TlsIdentity>,
         expect: ExpectedPeer,
-        mut options: ConnectOptions,
+        options: ConnectOptions,
     ) -> BoxFuture<'a, Result<Self, ConnectError>> {
         Box::pin(async move {
-            let established = match establish(via, address, tls, &expect, &options).await {
-                // A server that predates version ranges accepts only its own version, and names it
-                // in the refusal. Retry with that version.
-                Err(ConnectError::Protocol { theirs, oldest, .. })
-                    if (oldest..options.hello.protocol).contains(&theirs) =>
-                {
-                    options.hello.protocol = theirs;
-                    establish(via, address, tls, &expect, &options).await
-                }
-                established => established,
-            };
-            Ok(Self::start(established?, &options))
+            let established = establish(via, address, tls, &expect, &options).await?;
+            Ok(Self::start(established, &options))
         })
     }
 

@@ -37,9 +37,9 @@ use crate::limits::REFUSAL_BYTES;
 use crate::limits::{FRAME_BYTES, HEADER_BYTES, HELLO_BYTES};
 
 /// The newest protocol version that this release supports.
-pub const PROTOCOL: u16 = 1;
-/// The oldest protocol version that this release supports. During a rolling upgrade, a cluster runs
-/// two versions at once.
+pub const PROTOCOL: u16 = 2;
+/// The oldest protocol version that this release supports. Release 1.7.0 speaks it, and runs beside
+/// this one during a rolling upgrade.
 pub const OLDEST_PROTOCOL: u16 = 1;
 
 /// The type of a frame.

@@ -23,7 +23,7 @@ async fn calls_reach_the_handler_with_the_callers_identity() {
     assert_eq!(reply, Ok(Bytes::from_static(EDGE.as_bytes())));
     let largest = Bytes::from(vec![5; MESSAGE_BYTES]);
     let reply = client
-        .call(Procedure::AppendBlock, largest.clone(), SOON)
+        .call(Procedure::AppendBlocks, largest.clone(), SOON)
         .await;
     assert_eq!(reply, Ok(largest));
 }
@@ -177,16 +177,16 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
     assert!(matches!(dial(other).await, Err(ConnectError::Cluster)));
 
     let newer = Hello {
-        protocol: 3,
-        oldest: 2,
+        protocol: 4,
+        oldest: 3,
         ..Hello::default()
     };
     assert!(matches!(
         dial(newer).await,
         Err(ConnectError::Protocol {
-            ours: 3,
-            oldest: 2,
-            theirs: 1
+            ours: 4,
+            oldest: 3,
+            theirs: 2
         })
     ));
     assert_eq!(rig.server.counters().refused(RefusalReason::Hello), 2);
