@@ -28,7 +28,7 @@ use bailiwick_benches::records::{BATCH, to_seal};
 use bailiwick_benches::service::serve_if_asked;
 use bailiwick_benches::world::apply;
 use bailiwick_client::now;
-use bailiwick_client::sealing::{Sealed, Sealing};
+use bailiwick_client::sealing::{PreparedRecord, Sealed, Sealing, store};
 use bailiwick_daemon::terminal;
 use bailiwick_storage::{Disk, OsDisk, RecordStoreOptions};
 use bailiwick_transport::Procedure;
@@ -300,13 +300,15 @@ fn measure_sealing_and_storing(
     let mut group = benchmark_group(criterion, "seal and put 1,000 on 3 nodes");
     let mut rounds = Rounds::new(format!("{CALLS} calls"), CALLS);
     rounds.run(&mut group, || {
-        let jobs: Vec<_> = (0..CALLS).map(|_| to_seal(BATCH, now())).collect();
+        let prepare = |record| PreparedRecord::new(shard(), record, 1);
+        let jobs: Vec<Vec<_>> = (0..CALLS)
+            .map(|_| to_seal(BATCH, now()).into_iter().map(prepare).collect())
+            .collect();
         runtime.block_on(async {
             let started_at = Instant::now();
-            let put = jobs.into_iter().map(|job| sealing.put(job, 1));
-            for results in futures::future::try_join_all(put).await? {
-                let stored = results.iter().all(|result| *result == Sealed::Stored);
-                ensure!(stored, "a record is not stored");
+            let put = jobs.into_iter().map(|job| store(vec![&sealing], job));
+            for result in futures::future::join_all(put).await.into_iter().flatten() {
+                ensure!(result?.sealed == Sealed::Stored, "a record is not stored");
             }
             Ok(started_at.elapsed())
         })

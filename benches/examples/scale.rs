@@ -16,7 +16,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use bailiwick_api::session::{AppendBlock, BlockStored};
+use bailiwick_api::blocks::AppendBlocks;
 use bailiwick_benches::committee::{Committee, Lane};
 use bailiwick_benches::measured::measured;
 use bailiwick_benches::records::BATCH;
@@ -33,7 +33,7 @@ use bailiwick_devcluster::ports::Ports;
 use bailiwick_devcluster::supervise::Fleet;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_tests::schedule::assigned;
-use bailiwick_transport::Procedure;
+use bailiwick_tests::sealing::append_new;
 use bailiwick_types::{Digest, Jurisdiction};
 
 /// The number of jurisdictions that are created concurrently.
@@ -351,14 +351,12 @@ async fn append(lanes: &mut [Lane], blocks: usize, size: usize) -> anyhow::Resul
         .collect();
     let started_at = Instant::now();
 
-    let lane = |(edge, blocks): (Cluster, Vec<AppendBlock>)| {
+    let lane = |(edge, blocks): (Cluster, Vec<AppendBlocks>)| {
         tokio::spawn(async move {
             for block in blocks {
-                let shard = Some(block.shard);
-                let stored: BlockStored = edge.call(shard, Procedure::AppendBlock, &block).await?;
-                ensure!(stored.duplicates.is_empty(), "records were stored before");
+                append_new(&edge, &block).await?;
             }
-            Ok(())
+            anyhow::Ok(())
         })
     };
 

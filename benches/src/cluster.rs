@@ -9,8 +9,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use bailiwick_api::blocks::AppendBlocks;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession};
+use bailiwick_api::session::{OpenSession, ReadSession};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::certificates::live_certificate;
 use bailiwick_client::operator::Operator;
@@ -26,6 +27,7 @@ use bailiwick_devcluster::ports::Ports;
 use bailiwick_devcluster::stage::home;
 use bailiwick_devcluster::supervise::Fleet;
 use bailiwick_envelope::session_state::SessionState;
+use bailiwick_tests::sealing::{append_new, untagged};
 use bailiwick_tests::{files, rewrite};
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::{Procedure, TlsIdentity};
@@ -333,15 +335,12 @@ impl Lanes {
     ///
     /// # Errors
     /// Fails if a session has ended.
-    pub fn seal_ahead(&mut self, blocks: usize) -> anyhow::Result<Vec<Vec<AppendBlock>>> {
+    pub fn seal_ahead(&mut self, blocks: usize) -> anyhow::Result<Vec<Vec<AppendBlocks>>> {
         let seal = |sealer: &mut Sealer| {
             (0..blocks)
                 .map(|_| {
                     let block = sealer.seal(&to_seal(BATCH, now()), 1, now())?;
-                    Ok(AppendBlock {
-                        shard: shard(),
-                        block: block.to_wire().into(),
-                    })
+                    Ok(untagged(shard(), &block))
                 })
                 .collect()
         };
@@ -353,18 +352,15 @@ impl Lanes {
     ///
     /// # Errors
     /// Fails if a block is refused, or contains a record that was already stored.
-    pub async fn put(&self, lanes: Vec<Vec<AppendBlock>>) -> anyhow::Result<Duration> {
+    pub async fn put(&self, lanes: Vec<Vec<AppendBlocks>>) -> anyhow::Result<Duration> {
         let started_at = Instant::now();
-        let lane = |blocks: Vec<AppendBlock>| {
+        let lane = |blocks: Vec<AppendBlocks>| {
             let cluster = self.cluster.clone();
             tokio::spawn(async move {
                 for block in blocks {
-                    let stored: BlockStored = cluster
-                        .call(Some(shard()), Procedure::AppendBlock, &block)
-                        .await?;
-                    ensure!(stored.duplicates.is_empty(), "records were stored before");
+                    append_new(&cluster, &block).await?;
                 }
-                Ok(())
+                anyhow::Ok(())
             })
         };
 

@@ -2,10 +2,9 @@
 //! sessions in any number of jurisdictions. Real approver processes would dominate the measurement.
 
 use anyhow::Context;
+use bailiwick_api::blocks::AppendBlocks;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{
-    AcknowledgeSession, AppendBlock, OfferKeys, OpenSession, SignCertificate,
-};
+use bailiwick_api::session::{AcknowledgeSession, OfferKeys, OpenSession, SignCertificate};
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{Cluster, now};
@@ -18,6 +17,7 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_release_checks::{DraftKeys, JurisdictionTrust, MemberKeys, TrustFile};
+use bailiwick_tests::sealing::untagged;
 use bailiwick_threshold::{Sealer, SessionParameters, open_session};
 use bailiwick_transport::Procedure;
 use bailiwick_types::limits::{SESSION_BLOCKS, SESSION_LIFETIME};
@@ -237,13 +237,10 @@ impl Lane {
     ///
     /// # Errors
     /// Fails if the session has ended.
-    pub fn seal(&mut self, blocks: usize, records: usize) -> anyhow::Result<Vec<AppendBlock>> {
+    pub fn seal(&mut self, blocks: usize, records: usize) -> anyhow::Result<Vec<AppendBlocks>> {
         let seal = |_| {
             let block = self.sealer.seal(&to_seal(records, now()), 1, now())?;
-            Ok(AppendBlock {
-                shard: self.shard,
-                block: block.to_wire().into(),
-            })
+            Ok(untagged(self.shard, &block))
         };
         (0..blocks).map(seal).collect()
     }

@@ -656,7 +656,7 @@ pub async fn ciphertexts(
     };
 
     let read: Ciphertexts = reach
-        .call(Some(shard), Procedure::ReadCiphertext, &message)
+        .call(Some(shard), Procedure::ReadWholeRecords, &message)
         .await?;
     Ok(read.records.len())
 }

@@ -5,16 +5,18 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use bailiwick_api::blocks::{AppendBlocks, TaggedBlock};
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession};
+use bailiwick_api::session::{OpenSession, ReadSession};
 use bailiwick_casework::profile::pseudonym_key;
-use bailiwick_client::Cluster;
 use bailiwick_client::certificates::read_certificates;
+use bailiwick_client::normalise::ContentTag;
 use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{EDGE, INTAKE, OPERATOR, name};
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::SigningKey;
+use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
@@ -118,19 +120,14 @@ impl ActingEdge {
     /// # Errors
     /// Fails if the block is refused, the cluster does not answer, or one of its records was
     /// already stored.
-    pub async fn append(&self, block: &AppendBlock) -> anyhow::Result<()> {
-        let stored: BlockStored = self
-            .reach
-            .call(Some(block.shard), Procedure::AppendBlock, block)
-            .await?;
-        ensure!(stored.duplicates.is_empty(), "records were stored before");
-        Ok(())
+    pub async fn append(&self, block: &AppendBlocks) -> anyhow::Result<()> {
+        append_new(&self.reach, block).await
     }
 }
 
 /// Returns the call that stores one block whose records have no tags.
 pub fn untagged(shard: ShardId, block: &SealedBlock) -> AppendBlocks {
-    let contents = [0_u8; 4].repeat(block.records.len());
+    let contents = ContentTag::NONE.0.repeat(block.records.len());
     let block = TaggedBlock::new(block.to_wire().into(), contents.into(), &[], &[]);
     AppendBlocks::new(shard, vec![block])
 }
@@ -184,11 +181,8 @@ impl Session {
         &mut self,
         records: &[RecordToSeal],
         now: Timestamp,
-    ) -> anyhow::Result<AppendBlock> {
+    ) -> anyhow::Result<AppendBlocks> {
         let block = self.sealer.seal(records, self.pseudonym_version, now)?;
-        Ok(AppendBlock {
-            shard: ShardId::home(home()),
-            block: block.to_wire().into(),
-        })
+        Ok(untagged(ShardId::home(home()), &block))
     }
 }

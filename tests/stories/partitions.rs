@@ -586,7 +586,11 @@ async fn a_retraction_is_counted_and_compared_with_holds_in_every_partition() ->
 
     let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
     clerk
-        .send(germany, calls::ENTER_RETRACTION, &(germany, retraction))
+        .send(
+            germany,
+            calls::ENTER_NAMED_RETRACTION,
+            &(germany, retraction, Default::default()),
+        )
         .await?;
     let review = clerk
         .send(germany, calls::REVIEW_RETRACTION, &(germany, id, None))

@@ -61,7 +61,7 @@ async fn operator_reads_no_ciphertext(cluster: &Running) -> anyhow::Result<()> {
         limit: 10,
     };
     let denied: Result<Ciphertexts, _> = operator
-        .call(Some(shard), Procedure::ReadCiphertext, &message)
+        .call(Some(shard), Procedure::ReadWholeRecords, &message)
         .await;
     ensure!(
         matches!(denied, Err(CallFailure::NotAuthorised(_))),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use bailiwick_api::session::AppendBlock;
+use bailiwick_api::blocks::AppendBlocks;
 use bailiwick_benches::records::BATCH;
 use bailiwick_client::now;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
@@ -126,7 +126,7 @@ impl FillState {
         }
     }
 
-    async fn append(self: Arc<Self>, block: AppendBlock, records: u64) -> anyhow::Result<()> {
+    async fn append(self: Arc<Self>, block: AppendBlocks, records: u64) -> anyhow::Result<()> {
         eventually("a block to be stored", PATIENCE, || async {
             self.edge.append(&block).await.map(Some)
         })

@@ -2,8 +2,8 @@
 //! `bailiwick` binary, so that no test depends on a binary built earlier.
 //!
 //! If a vault's folder has a file named `build`, the vault simulates another release. With the
-//! content `earlier` it knows only the first version of the commands and of the protocol. With
-//! `later` it also speaks the next version of the protocol.
+//! content `earlier` it has the commands and the protocol of release 1.7.0. With `later` it is this
+//! release.
 //!
 //! If the variable `BAILIWICK_TEST_KEY_HOLDERS` is set, an approver runs as `bailiwick-keyholder`,
 //! with this program as its sandbox.
@@ -49,21 +49,15 @@ fn other_build(arguments: &[OsString]) -> Option<(ServiceOptions, VaultOptions)>
     let mut config = arguments.iter().skip_while(|word| *word != "--config");
     let config = Path::new(config.nth(1)?);
     let build = std::fs::read_to_string(config.with_file_name("build")).ok()?;
-    let speaks = |oldest, protocol| Hello {
-        oldest,
-        protocol,
-        ..Hello::default()
-    };
-
     let build = match build.trim() {
         "earlier" => VaultOptions {
-            commands: CommandVersion::FIRST,
-            hello: speaks(1, 1),
+            commands: CommandVersion::OLDEST_SERVED,
+            hello: Hello {
+                protocol: 1,
+                ..Hello::default()
+            },
         },
-        _ => VaultOptions {
-            hello: speaks(1, 2),
-            ..VaultOptions::default()
-        },
+        _ => VaultOptions::default(),
     };
 
     let options = ServiceOptions {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use bailiwick_api::cluster::{Accepted, EnrolmentKind};
 use bailiwick_api::edge::{BODY_BYTES, PutRecords, RecordInput, RecordStatus};
-use bailiwick_api::session::{AppendBlock, BlockStored, OpenSession, ReadSession};
+use bailiwick_api::session::{OpenSession, ReadSession};
 use bailiwick_client::certificates::live_certificate;
 use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::{CallFailure, Cluster};
@@ -19,6 +19,7 @@ use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::record::{IpEvent, IpRecord, Plaintext, TransportProtocol};
 use bailiwick_envelope::session_state::SessionState;
 use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_tests::sealing::{append, untagged};
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, inside, ip, window};
 use bailiwick_threshold::{RecordToSeal, Sealer, SessionParameters, open_session};
 use bailiwick_transport::Procedure;
@@ -229,25 +230,15 @@ async fn an_edge_cannot_write_under_another_edges_id_end_to_end() -> anyhow::Res
         };
 
         let block = sealer.seal(&[record], 1, bailiwick_client::now())?;
-        let block = AppendBlock {
-            shard,
-            block: block.to_wire().into(),
-        };
-        let append = |reach: Cluster| {
-            let block = &block;
-            async move {
-                reach.call(Some(shard), Procedure::AppendBlock, block).await
-                    as Result<BlockStored, CallFailure>
-            }
-        };
+        let block = untagged(shard, &block);
 
-        refused_with(append(thief).await, "block-other-edge")?;
+        refused_with(append(&thief, &block).await, "block-other-edge")?;
         ensure!(
             cluster.request("zoe", "zoe-1").await?.selection.count == 0,
             "nothing was stored"
         );
 
-        append(owner).await.context("its owner may")?;
+        append(&owner, &block).await.context("its owner may")?;
         ensure!(
             cluster.request("zoe", "zoe-2").await?.selection.count == 1,
             "one is stored"

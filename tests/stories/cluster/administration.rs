@@ -40,9 +40,7 @@ async fn operators_revoke_access_and_manage_a_new_jurisdiction() -> anyhow::Resu
     a_revoked_recipient_opens_nothing(&cluster).await?;
     direct_calls::a_vault_confirms_a_selection(&cluster).await?;
     direct_calls::a_reviewer_sees_the_connected_approvers(&cluster).await?;
-    direct_calls::an_earlier_edge_ends_numbers(&cluster).await?;
-    direct_calls::an_earlier_clerk_enters_a_retraction(&cluster).await?;
-    direct_calls::an_earlier_edge_deletes_an_account(&cluster).await?;
+    direct_calls::old_edges_get_an_answer_or_a_reason(&cluster).await?;
     a_panel_member_is_replaced(&cluster).await?;
 
     let mut desk = Desk::new(&cluster)?;

@@ -1,25 +1,19 @@
-//! Steps that call the vaults directly, as a recipient's own program or a service of an earlier
-//! release does. They run on the cluster of another story.
-
-use std::time::Duration;
+//! Steps that call the vaults directly, as a recipient's own program or an outdated edge does. They run on the cluster of another story.
 
 use anyhow::ensure;
-use bailiwick_api::account::DeleteAccount;
 use bailiwick_api::evidence::ConfirmSelection;
 use bailiwick_api::log::ReadLog;
-use bailiwick_api::numbers::{EndNumbers, FindNumbers};
-use bailiwick_client::{Cluster, calls};
-use bailiwick_daemon::files::read_signing_key;
-use bailiwick_devcluster::layout::{AUDITOR, EDGE, INTAKE, RECIPIENT, name};
+use bailiwick_api::session::ReadSearchSupport;
+use bailiwick_client::SendError;
+use bailiwick_client::calls::{self, Call};
+use bailiwick_devcluster::layout::{AUDITOR, EDGE, RECIPIENT};
 use bailiwick_devcluster::stage::home;
-use bailiwick_envelope::authorisation::Action;
-use bailiwick_envelope::numbers::EndingOutcome;
-use bailiwick_envelope::retraction::{AccountHash, RecordFilter, Retraction, RetractionPhase};
 use bailiwick_service::calls::LIST_APPROVERS;
-use bailiwick_tests::{Running, eventually, failed, inside, phone, window};
+use bailiwick_tests::{Running, eventually};
+use bailiwick_transport::Procedure;
 use bailiwick_types::{PeerRole, RequestId, ShardId};
 
-use super::desk::{RETURN, labels, put};
+use super::desk::{RETURN, put};
 
 fn france() -> ShardId {
     ShardId::home(home())
@@ -98,92 +92,21 @@ pub(super) async fn a_reviewer_sees_the_connected_approvers(
     Ok(())
 }
 
-/// An earlier clerk sends only the hashes of the accounts. The retraction stays undecided.
-pub(super) async fn an_earlier_clerk_enters_a_retraction(cluster: &Running) -> anyhow::Result<()> {
-    put(cluster, "dieter", 3).await?;
-    let now = bailiwick_client::now();
-    let filter = RecordFilter::new(window().from, now);
-    let reason = "wrong addresses".to_owned();
-    let mut retraction = Retraction::new(home(), filter, reason, name(INTAKE), now);
-    retraction.accounts = [AccountHash::of(&cluster.subject("dieter")?)]
-        .into_iter()
-        .collect();
-
-    let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
-    let message = (france(), retraction);
-    let state = clerk
-        .send(france(), calls::ENTER_RETRACTION, &message)
+/// An edge of release 1.7.0 asks whether records may have search tokens. A far older one stores
+/// blocks with a call that no longer exists, and must learn why it cannot.
+pub(super) async fn old_edges_get_an_answer_or_a_reason(cluster: &Running) -> anyhow::Result<()> {
+    let edge = cluster.as_peer(cluster.tls(EDGE)?);
+    let question = ReadSearchSupport { shard: france() };
+    let support = edge
+        .send(france(), calls::SEARCH_SUPPORT, &question)
         .await?;
-    ensure!(state.phase == RetractionPhase::Waiting, "{state:?}");
+    ensure!(support.is_supported);
+
+    let append = Call::<(), ()>::new(Procedure::AppendRecords);
+    let refused = edge.send(france(), append, &()).await;
     ensure!(
-        state.count.records == 3 && !state.count.has_more,
-        "{state:?}"
+        matches!(&refused, Err(SendError::NotFound(what)) if what.ends_with("before release 1.7.0")),
+        "{refused:?}"
     );
     Ok(())
-}
-
-fn edge(cluster: &Running) -> anyhow::Result<Cluster> {
-    let key = read_signing_key(&cluster.stage.layout.key(EDGE))?;
-    Ok(cluster.as_peer(cluster.tls(EDGE)?).with_signing_key(key))
-}
-
-/// An earlier edge names only the minute of an ending, so it must not hear that a number has ended
-/// if the account has another from that minute. It first asks which accounts have a number.
-pub(super) async fn an_earlier_edge_ends_numbers(cluster: &Running) -> anyhow::Result<()> {
-    let number =
-        |account, number, minutes| phone(account, "FR", number, &inside(window(), minutes));
-    cluster
-        .put(vec![
-            number("erik", "+33612345601", 5),
-            number("frida", "+33612345602", 5),
-            number("frida", "+33612345603", 10),
-        ])
-        .await?;
-
-    let subjects = vec![cluster.subject("erik")?, cluster.subject("stranger")?];
-    let question = FindNumbers::new(france(), subjects);
-    let found = edge(cluster)?
-        .send(france(), calls::FIND_NUMBERS, &question)
-        .await?;
-    ensure!(found == [true, false], "{found:?}");
-
-    let minute = window().from.plus(Duration::from_secs(10 * 60)).minute();
-    for (account, expected) in [
-        ("erik", EndingOutcome::Ended),
-        ("erik", EndingOutcome::Repeated),
-        ("frida", EndingOutcome::NoNumber),
-        ("stranger", EndingOutcome::NoNumber),
-    ] {
-        let endings = vec![(cluster.subject(account)?, minute)];
-        let action = Action::EndNumbers(endings.clone());
-        let message = EndNumbers {
-            shard: france(),
-            endings,
-        };
-        let outcomes = edge(cluster)?
-            .send_signed(france(), calls::END_NUMBERS, message, action)
-            .await?;
-        ensure!(outcomes == [expected], "{account}: {outcomes:?}");
-    }
-    Ok(())
-}
-
-/// The development policy has no duty to keep records, so they go at once.
-pub(super) async fn an_earlier_edge_deletes_an_account(cluster: &Running) -> anyhow::Result<()> {
-    put(cluster, "carla", 1).await?;
-    ensure!(labels(cluster, "carla").await? == 1);
-
-    let subject = cluster.subject("carla")?;
-    let last = bailiwick_client::now().minute();
-    let message = DeleteAccount::new(france(), subject, last);
-    let action = Action::DeleteAccount(subject, last);
-    let kept_until = edge(cluster)?
-        .send_signed(france(), calls::DELETE_ACCOUNT, message, action)
-        .await?;
-    ensure!(kept_until.is_none(), "{kept_until:?}");
-
-    eventually("the records to be gone", RETURN, || async {
-        Ok((labels(cluster, "carla").await? == 0).then_some(()))
-    })
-    .await
 }

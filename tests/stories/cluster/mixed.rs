@@ -1,12 +1,11 @@
-//! Tests a rolling upgrade. The cluster keeps working throughout. Until the last old vault is
-//! upgraded, operations that need the new version are refused with that vault's name. After that, a
-//! downgrade is refused.
+//! Tests a rolling upgrade from the versions of release 1.7.0. The cluster keeps working
+//! throughout. Once the last vault is upgraded, a downgrade is refused.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{EDGE, INTAKE, VAULTS};
 use bailiwick_envelope::IdentityKey;
@@ -106,16 +105,10 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     };
     let mut cluster = prepared_blank_cluster(binary(), prepare).await?;
     set_up_cluster(&cluster).await?;
-    in_force(&cluster, 1, &[LAST]).await?;
+    in_force(&cluster, CommandVersion::OLDEST_SERVED.0.into(), &[LAST]).await?;
 
-    // A request includes its order, and the earlier release has no command for that.
-    let why = cluster
-        .request("rolling-0", "case-mixed")
-        .await
-        .err()
-        .context("taken by a mixed cluster")?
-        .to_string();
-    ensure!(why.contains(&format!("upgrade {LAST} first")), "{why}");
+    let request = cluster.request("rolling-0", "case-mixed").await?;
+    ensure!(request.selection.count == 0, "{}", request.selection.count);
 
     // Upgrade the last vault under load.
     let file = import_file(&cluster.root().join("mixed.ndjson"), RECORDS)?;
@@ -130,8 +123,6 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     cluster.restart(LAST).await?;
     in_force(&cluster, CommandVersion::NEWEST.0.into(), &[]).await?;
 
-    // The vault that checks the request may learn of the upgrade slightly later than the one that
-    // reported the status.
     let request = eventually("a request after the upgrade", PATIENCE, || async {
         cluster
             .request("rolling-0", "case-upgraded")

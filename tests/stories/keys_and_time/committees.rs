@@ -159,7 +159,7 @@ impl Delivery {
             limit,
         };
         let read: Ciphertexts = desk
-            .call(Some(shard), Procedure::ReadCiphertext, &message)
+            .call(Some(shard), Procedure::ReadWholeRecords, &message)
             .await?;
         let (_, kid) = *read.periods.first().context("a key period")?;
         let records = read.records.into_iter().map(|record| SelectedRecord {

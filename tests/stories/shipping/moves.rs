@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::ingest;
 
 /// The operations with which an edge says or asks anything about an account.
-const ABOUT_ACCOUNTS: [&str; 5] = ["append-", "find-", "report-endings", "keep-", "end-numbers"];
+const ABOUT_ACCOUNTS: [&str; 4] = ["append-", "find-", "report-endings", "keep-"];
 /// An id with letters, so that the edge also asks about its other letter case.
 const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";
 

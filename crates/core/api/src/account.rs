@@ -114,23 +114,8 @@ enumerations! {
     DeletionStatus as "DeletionStatus": DeletionStatus::ALL;
 }
 
-/// The arguments of `Procedure::DeleteAccount`, by which an edge reports that a user has deleted
+/// The arguments of `Procedure::DeleteAccountAt`, by which an edge reports that a user has deleted
 /// their account. The reply is the optional [`Timestamp`] until which the policy keeps records.
-///
-/// Vaults answer `NotFound` until all of them are upgraded.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct DeleteAccount {
-    /// The shard that has the subject's records.
-    pub shard: ShardId,
-    /// The subject.
-    pub subject: SubjectPseudonym,
-    /// The minute in which the account was deleted.
-    pub last: Minute,
-}
-
-/// The arguments of `Procedure::DeleteAccountAt`. It works like [`DeleteAccount`] and has the same
-/// reply, but spares the later records of the same minute.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DeleteAccountAt {
@@ -161,17 +146,6 @@ impl DeleteAccountAt {
             subject,
             at,
             covers_stored,
-        }
-    }
-}
-
-impl DeleteAccount {
-    /// Creates the message.
-    pub fn new(shard: ShardId, subject: SubjectPseudonym, last: Minute) -> Self {
-        Self {
-            shard,
-            subject,
-            last,
         }
     }
 }
@@ -221,9 +195,6 @@ impl AccountDeletions {
 /// The arguments of `Procedure::ReadKeptByPolicy`. For up to 1,024 released records, it asks
 /// whether each would still be stored if no hold or request protected it from deletion. The reply
 /// has one `bool` for each record.
-///
-/// Vaults that run an earlier version answer `NotFound`. A user's request for their own data cannot
-/// be answered then.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ReadKeptByPolicy {

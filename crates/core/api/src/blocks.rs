@@ -8,9 +8,6 @@
 //! header   a list of encoded AppendBlocks, at most SHARED_CALLS
 //! replies  one SharedReply for each, as soon as its group has answered, in any order
 //! ```
-//!
-//! The operations for a single block, in [`crate::session`] and [`crate::numbers`], serve edges and
-//! vaults of earlier releases.
 
 #[cfg(feature = "full")]
 use bailiwick_envelope::numbers::NumberTag;
@@ -55,7 +52,8 @@ impl AppendBlocks {
 pub struct TaggedBlock<B = Bytes> {
     /// The encoded block, with its manifest and signature.
     pub wire: B,
-    /// The content tags, as in [`crate::session::AppendRecords`].
+    /// The keyed tag of each record's content, four bytes each, or zeros if the edge has none. If
+    /// a record's id is already stored, the tag shows whether it is the same record.
     pub contents: B,
     /// The four bytes of each record's [`NumberTag`], or none at all.
     pub numbers: B,

@@ -221,8 +221,6 @@ pub enum ReplicaCondition {
     /// The vault is about to delete the replica. Two vaults must not each delete theirs because the
     /// other still has one.
     Leaving,
-    /// The replica is empty, damaged or leaving, and its vault is too old to say which.
-    Unknown,
 }
 
 /// A group whose leader refuses new records, because the disks are nearly full or its replica does

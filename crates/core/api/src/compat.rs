@@ -6,7 +6,7 @@
 
 use bailiwick_envelope::case::{Correction, PendingStep};
 
-use crate::cluster::{GroupStatus, ReplicaCondition, ReplicaStatus};
+use crate::cluster::{GroupStatus, ReplicaStatus};
 use crate::desk::RequestDetail;
 #[cfg(feature = "full")]
 use crate::desk::TaskKind;
@@ -86,21 +86,12 @@ impl From<ReplicaStatus> for GroupStatus {
     }
 }
 
-impl From<GroupStatus> for ReplicaStatus {
-    fn from(group: GroupStatus) -> Self {
-        let condition = match group.applied {
-            0 => ReplicaCondition::Unknown,
-            _ => ReplicaCondition::Sound,
-        };
-        Self::new(group, condition)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use bailiwick_types::GroupId;
 
     use super::*;
+    use crate::cluster::ReplicaCondition;
 
     #[test]
     fn a_wait_for_findings_is_still_a_correction() {
@@ -136,7 +127,6 @@ mod tests {
             assert_eq!(replica.dependable_entry(), dependable);
             let released = GroupStatus::from(replica);
             assert_eq!(released.applied, dependable.unwrap_or(0));
-            assert_eq!(ReplicaStatus::from(released).dependable_entry(), dependable);
         }
     }
 }

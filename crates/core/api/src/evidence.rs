@@ -182,7 +182,7 @@ pub struct Partials {
     pub held: u32,
 }
 
-/// The arguments of `Procedure::ReadCiphertext`, which returns the selected records as
+/// The arguments of `Procedure::ReadWholeRecords`, which returns the selected records as
 /// [`Ciphertexts`]. Each shard that has one of the request's subjects stores a part of the
 /// selection, and must be asked separately.
 pub type ReadCiphertext = ReadEvidence;

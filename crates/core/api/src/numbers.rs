@@ -3,8 +3,7 @@
 
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::selection::RecordPosition;
-use bailiwick_types::{Minute, Name, RecordId, ShardId, SubjectPseudonym};
-use bytes::Bytes;
+use bailiwick_types::{Name, RecordId, ShardId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::ending::{
@@ -15,45 +14,6 @@ pub use bailiwick_envelope::numbers::{
     EndingOutcome, ExpiringNumbers, NumberEnd, NumberLink, NumberSpan, NumberTag, StoredEnd,
 };
 pub use bailiwick_envelope::rank::{EventTime, Rank};
-
-/// The arguments of `Procedure::AppendNumbers`, which stores a block together with a tag for each
-/// phone number. The tags let vaults tell when an account's number changes. The reply is
-/// [`crate::session::RecordsStored`].
-///
-/// Vaults answer `NotFound` until all of them are upgraded. The edge then sends the block without
-/// the tags.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct AppendNumbers {
-    /// The shard.
-    pub shard: ShardId,
-    /// The encoded block. Its records may have search tokens, the keyed hashes by which a search
-    /// finds them.
-    pub block: Bytes,
-    /// The records' content tags, as in [`crate::session::AppendRecords`].
-    pub contents: Bytes,
-    /// For each record of the block, in order, the tag by which vaults tell whether an account's
-    /// phone number has changed.
-    pub numbers: Vec<NumberTag>,
-}
-
-/// The arguments of `Procedure::AppendRanked`, which stores a block together with each record's
-/// place among its subject's events of the same minute. The reply is
-/// [`crate::session::RecordsStored`].
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct AppendRanked {
-    /// The block with its tags. The list of number tags is empty if it has no phone number.
-    pub tagged: AppendNumbers,
-    /// One rank for each record of the block, in order.
-    pub ranks: Vec<Rank>,
-}
-
-impl AppendRanked {
-    /// Creates the arguments.
-    pub fn new(tagged: AppendNumbers, ranks: Vec<Rank>) -> Self {
-        Self { tagged, ranks }
-    }
-}
 
 /// The arguments of `Procedure::ReportEndings`, which stores up to 1,000 endings of phone numbers.
 /// The reply has one [`EndingReceipt`] for each. `Procedure::KeepEndings` takes the same arguments,
@@ -97,16 +57,6 @@ impl FindNumbers {
     pub fn new(shard: ShardId, subjects: Vec<SubjectPseudonym>) -> Self {
         Self { shard, subjects }
     }
-}
-
-/// The arguments of `Procedure::EndNumbers`, which records that up to 1,000 subjects no longer have
-/// their phone numbers. The reply has one [`EndingOutcome`] for each subject.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct EndNumbers {
-    /// The shard that has these subjects' records.
-    pub shard: ShardId,
-    /// Each subject with the first minute in which it no longer had its number.
-    pub endings: Vec<(SubjectPseudonym, Minute)>,
 }
 
 /// The arguments of `Procedure::ReadNumberSpans`, which asks during which time each account had a

@@ -11,7 +11,7 @@ use crate::desk::redacted_debug;
 use crate::schema::shapes;
 
 /// The arguments of `Procedure::ReadObjection`, which identify an objection. The reply is the
-/// sealed reason, or `None` if the vaults have none. Nodes of earlier releases do not support it.
+/// sealed reason, or `None` if the vaults have none.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct OfObjection {
@@ -38,7 +38,7 @@ impl OfObjection {
 }
 
 /// The arguments of `Procedure::SubmitObjection`, which stores the sealed reason for a logged
-/// refusal. The reply is empty. Nodes of earlier releases do not support it.
+/// refusal. The reply is empty.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SubmitObjection {

@@ -28,7 +28,7 @@ pub struct ReadOrder {
 pub type ReadFiles = ReadOrder;
 
 /// The arguments of `Procedure::SubmitFilePart`, which uploads one part of a large file of an
-/// order. The reply is empty. Nodes of earlier releases do not support it.
+/// order. The reply is empty.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SubmitFilePart {

@@ -34,7 +34,7 @@ pub struct SubmitRequest {
 }
 
 /// The arguments of `Procedure::SubmitWithFiles`, which enters a request together with its order's
-/// files. The reply is [`RequestView`]. Nodes of earlier releases do not support it.
+/// files. The reply is [`RequestView`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SubmitWithFiles {
     /// The request, in the same form as without files.
@@ -247,8 +247,7 @@ pub struct LogLookup {
 
 /// The arguments of `Procedure::LookUpAccounts`, which asks whether each of an order's accounts has
 /// records on the UTC days that the order's time window for that account touches. The lookup is
-/// logged once for all accounts. The reply is [`FoundAccounts`]. Vaults that run an earlier version
-/// do not support it.
+/// logged once for all accounts. The reply is [`FoundAccounts`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LookUpAccounts {
     /// The group that is asked.

@@ -8,10 +8,9 @@ use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::evidence::{FoundRecords, RecordOfToken};
 
-pub use crate::session::{AppendSearchable, ReadSearchSupport, SearchSupport};
+pub use crate::session::{ReadSearchSupport, SearchSupport};
 
-/// The arguments of `Procedure::FindRecords`, which returns the records that have these search
-/// tokens as [`FoundRecords`]. For an IP address, it returns only records from the minutes that the
+/// A search and its tokens. For an IP address, they find only records from the minutes that the
 /// request covers.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FindRecords {
@@ -25,8 +24,8 @@ pub struct FindRecords {
     pub tokens: Vec<(u32, [u8; 16])>,
 }
 
-/// The arguments of `Procedure::FindRecordPage`, which works like [`FindRecords`], but also returns
-/// records with details, and can continue a reply that was cut short.
+/// The arguments of `Procedure::FindRecordPage`, which returns the records that have some search
+/// tokens as [`FoundRecords`]. It can continue a reply that was cut short.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FindRecordPage {

@@ -14,7 +14,7 @@ use bailiwick_types::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The arguments of `Procedure::ReportService`, by which a service reports its health.
+/// A service's health and configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ServiceReport {
@@ -32,7 +32,7 @@ pub struct ServiceReport {
     pub jurisdictions: Vec<JurisdictionReport>,
 }
 
-/// The arguments of `Procedure::ReportHealth`, which replaces `Procedure::ReportService`.
+/// The arguments of `Procedure::ReportHealth`, by which a service reports its health.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct TimedReport {

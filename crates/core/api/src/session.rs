@@ -8,7 +8,6 @@ use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_types::{
     CertificateId, CommandKey, Digest, Role, SessionId, ShardId, Slot, Timestamp,
 };
-use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 pub use bailiwick_envelope::offer::{CommitteePlan, PlannedMember};
@@ -36,34 +35,6 @@ pub struct ReadSession {
     pub wait_ms: u32,
 }
 
-/// The arguments of `Procedure::AppendBlock`, which stores a sealed block without content tags.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct AppendBlock {
-    /// The shard.
-    pub shard: ShardId,
-    /// The encoded block.
-    pub block: Bytes,
-}
-
-/// The arguments of `Procedure::AppendRecords`, which stores a sealed block with a tag of each
-/// record's content. If a record's id is already stored, the tag shows whether it is the same
-/// record. The reply is [`RecordsStored`].
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct AppendRecords {
-    /// The shard.
-    pub shard: ShardId,
-    /// The encoded block.
-    pub block: Bytes,
-    /// The keyed tag of each record's content, four bytes each, in order. A tag is zero if the edge
-    /// has none.
-    pub contents: Bytes,
-}
-
-/// The arguments of `Procedure::AppendSearchable`, which is like [`AppendRecords`] but for records
-/// with search tokens, the keyed hashes by which a search finds them. The reply is
-/// [`RecordsStored`]. Vaults accept it only after all of them support it.
-pub type AppendSearchable = AppendRecords;
-
 /// The arguments of `Procedure::SearchSupport`, which asks whether an edge may add search tokens to
 /// its records. The reply is [`SearchSupport`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,7 +58,7 @@ pub struct ReadRetention {
     pub shard: ShardId,
 }
 
-/// The reply to [`AppendRecords`]. It means that the block is on disk on a majority of the group.
+/// The reply for one block. It means that the block is on disk on a majority of the group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordsStored {
     /// The ascending indices of records that were dropped because they were already stored.
@@ -96,14 +67,6 @@ pub struct RecordsStored {
     /// id. If an index is also in `duplicates`, the record was instead dropped because it dates
     /// from before its subject's data was erased.
     pub conflicts: Vec<u16>,
-}
-
-/// The reply to `Procedure::AppendBlock`. It means that the block is on disk on a majority of the
-/// group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BlockStored {
-    /// The ascending indices of records that were dropped because their id was already stored.
-    pub duplicates: Vec<u16>,
 }
 
 /// The arguments of `Procedure::ConfirmSession`, by which an edge checks that another voter has the

@@ -69,7 +69,7 @@ pub struct ClusterOptions {
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CallFailure {
     /// The cluster refused the call, and would refuse a retry too.
-    #[error("refused: {0}")]
+    #[error("{}", describe_refusal(.0))]
     Refused(Refusal),
     /// The caller's TLS identity is not allowed to call this operation.
     #[error("this identity's role is not allowed to call {0}")]
@@ -88,6 +88,13 @@ pub enum CallFailure {
     /// The message could not be encoded, or the reply could not be decoded. This indicates a bug.
     #[error("malformed {0} message")]
     Malformed(Procedure),
+}
+
+fn describe_refusal(refusal: &Refusal) -> String {
+    match calls::VaultRefusal::from(refusal) {
+        calls::VaultRefusal::TooOld { lacking } => SendError::TooOld(lacking).to_string(),
+        _ => format!("refused: {refusal}"),
+    }
 }
 
 impl CallFailure {
@@ -560,8 +567,8 @@ impl Cluster {
             AskError::Call(CallError::TooLarge { .. }) => {
                 return Attempt::Failed(CallFailure::Malformed(procedure));
             }
-            // A vault of an earlier release does not know the operation. It answers this way even
-            // if it is no longer the leader, so look up the leader again.
+            // A vault that is too old for the operation answers this way even if it is no longer
+            // the leader, so look up the leader again.
             AskError::Call(CallError::NotServed) => {
                 self.forget_leader(shard);
                 calls::unknown_code(procedure)
@@ -925,7 +932,7 @@ mod tests {
     fn a_node_that_does_not_know_an_operation_is_not_reported_as_silent() {
         let failure = |error| AskError::Call(error).into_failure(Procedure::ReadServices, "vault");
         assert!(matches!(
-            SendError::new(calls::READ_SERVICES, failure(CallError::NotServed)),
+            SendError::new(failure(CallError::NotServed)),
             SendError::TooOld(_)
         ));
         assert!(matches!(

@@ -12,13 +12,11 @@
 //! orders           reading a request, and the files that came with its order
 //! partitions       which group has a subject's records
 //! lookups          whether accounts have records; `holdings` asks every jurisdiction
-//! compat           the fallbacks for vaults of earlier releases
 //! ```
 
 pub mod calls;
 pub mod case_hash;
 pub mod cluster;
-pub mod compat;
 pub mod holdings;
 pub mod lookups;
 pub mod orders;

@@ -7,26 +7,34 @@ use bailiwick_api::request::{ListLabels, LookUp, LookUpAccounts};
 use bailiwick_envelope::evidence::LabelList;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Category, Jurisdiction, Minute, RejectionCode, ShardId, SubjectPseudonym};
-use futures::future::{join_all, try_join_all};
+use bailiwick_types::{Jurisdiction, Minute, RejectionCode, ShardId, SubjectPseudonym};
+use futures::future::try_join_all;
 
 use crate::calls;
 use crate::case_hash::logged_case;
-use crate::cluster::{CallFailure, Cluster, SendError};
+use crate::cluster::{CallFailure, Cluster};
 use crate::partitions::layout;
 use crate::pseudonym_keys::check_current;
 
-/// The number of accounts to look up concurrently on vaults of earlier releases.
-const CONCURRENT_LOOKUPS: usize = 16;
-/// The number of an account's records to list on vaults of earlier releases, if the order asks for
-/// only one kind.
-const LABELS: u32 = 1000;
 /// The refusal of a look-up whose jurisdiction has grown since its layout was read.
 const HAS_GROWN: Option<&RejectionCode> = Some(&RejectionCode::UpgradeFirst);
 
-/// Returns the indices of those accounts in `lines` that have records. Asks each partition once, or
-/// once for each account if a vault is too old for that.
+/// Returns the indices of those accounts in `lines` that have records. Asks each partition once.
 pub async fn accounts_with_records(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    lines: &[ScopeLine],
+    case: &str,
+) -> Result<BTreeSet<usize>, CallFailure> {
+    match look_up_once(cluster, jurisdiction, lines, case).await {
+        Err(failure) if failure.rejection_code() == HAS_GROWN => {
+            look_up_once(cluster, jurisdiction, lines, case).await
+        }
+        found => found,
+    }
+}
+
+async fn look_up_once(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,
     lines: &[ScopeLine],
@@ -53,16 +61,10 @@ pub async fn accounts_with_records(
             lines: lines.to_vec(),
             case: case.to_owned(),
         };
-        cluster.send(shard, call, &message)
+        cluster.ask_shard(shard, call, &message)
     });
 
-    let replies = match try_join_all(lookups).await {
-        Err(SendError::TooOld(_)) => return look_up_each(cluster, jurisdiction, lines, case).await,
-        Err(error) if error.rejection_code() == HAS_GROWN => {
-            return look_up_each(cluster, jurisdiction, lines, case).await;
-        }
-        replies => replies?,
-    };
+    let replies = try_join_all(lookups).await?;
 
     Ok(replies
         .into_iter()
@@ -70,51 +72,6 @@ pub async fn accounts_with_records(
         .map(|index| index as usize)
         .filter(|index| *index < lines.len())
         .collect())
-}
-
-/// Looks up each account separately. The vaults log one leaf for each account.
-async fn look_up_each(
-    cluster: &Cluster,
-    jurisdiction: Jurisdiction,
-    lines: &[ScopeLine],
-    case: &str,
-) -> Result<BTreeSet<usize>, CallFailure> {
-    let mut with_records = BTreeSet::new();
-    for (first, chunk) in (0..)
-        .step_by(CONCURRENT_LOOKUPS)
-        .zip(lines.chunks(CONCURRENT_LOOKUPS))
-    {
-        let lookups = chunk.iter().map(|line| {
-            let limit = if line.categories.len() == Category::ALL.len() {
-                1
-            } else {
-                LABELS
-            };
-
-            let window = (line.from, line.to);
-            list_labels(
-                cluster,
-                jurisdiction,
-                line.subject,
-                window,
-                limit,
-                Some(case),
-            )
-        });
-
-        for (index, list) in (first..).zip(join_all(lookups).await) {
-            let list = list?;
-            let kinds = &lines[index].categories;
-
-            // If the list is truncated, the remaining records may be of the requested kind.
-            let has_kind = list.labels.iter().any(|(kind, _, _)| kinds.contains(kind));
-            if has_kind || list.more {
-                with_records.insert(index);
-            }
-        }
-    }
-
-    Ok(with_records)
 }
 
 /// Works like [`accounts_with_records`], but also looks under the later keys in `key`, and sends
@@ -221,7 +178,7 @@ fn merge_pages(pages: Vec<LabelList>) -> LabelList {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_types::RecordId;
+    use bailiwick_types::{Category, RecordId};
 
     use super::*;
 

@@ -8,12 +8,10 @@ use bailiwick_envelope::order::{FILE_PART_BYTES, FILE_PARTS_BYTES, SealedFile};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use bytes::Bytes;
-use futures::FutureExt;
 use futures::future::BoxFuture;
 
 use crate::calls;
-use crate::cluster::{CallFailure, Cluster};
-use crate::compat::empty_if_too_old;
+use crate::cluster::{CallFailure, Cluster, SendError};
 
 /// Reads one request. Every role that takes part in requests may call this.
 ///
@@ -55,11 +53,12 @@ pub fn find_request(
     request: RequestId,
 ) -> BoxFuture<'_, Result<Option<RequestView>, CallFailure>> {
     Box::pin(async move {
-        match read_request(cluster, jurisdiction, request).await {
-            Err(CallFailure::Refused(refusal)) if calls::READ_REQUEST.is_missing_item(&refusal) => {
-                Ok(None)
-            }
-            view => view.map(Some),
+        match read_request(cluster, jurisdiction, request)
+            .await
+            .map_err(SendError::new)
+        {
+            Err(SendError::NotFound(_)) => Ok(None),
+            view => Ok(Some(view?)),
         }
     })
 }
@@ -80,7 +79,10 @@ pub fn read_large_file(
         let mut sealed = Vec::new();
         for part in 0..=u8::MAX {
             let read = ReadFilePart::new(ReadOrder { shard, request }, number, part);
-            let Some(bytes) = read_file_part(cluster, &read).await? else {
+            let Some(bytes) = cluster
+                .ask_shard(shard, calls::READ_FILE_PART, &read)
+                .await?
+            else {
                 break;
             };
             sealed.extend_from_slice(&bytes);
@@ -96,8 +98,7 @@ pub fn read_large_file(
     })
 }
 
-/// Reads, as an approver, the small files that came with an order. Returns none if a vault is too
-/// old to store files.
+/// Reads, as an approver, the small files that came with an order.
 ///
 /// # Errors
 /// [`CallFailure`], also if the vaults do not have the order.
@@ -105,27 +106,10 @@ pub fn read_files(
     cluster: &Cluster,
     message: ReadFiles,
 ) -> BoxFuture<'_, Result<Vec<SealedFile>, CallFailure>> {
-    Box::pin(
-        cluster
-            .send(message.shard, calls::READ_FILES, &message)
-            .map(empty_if_too_old),
-    )
+    cluster.ask_shard(message.shard, calls::READ_FILES, &message)
 }
 
-/// Reads one part of a large file. Returns `None` if the vaults do not have it.
-async fn read_file_part(
-    cluster: &Cluster,
-    message: &ReadFilePart,
-) -> Result<Option<Bytes>, CallFailure> {
-    empty_if_too_old(
-        cluster
-            .send(message.order.shard, calls::READ_FILE_PART, message)
-            .await,
-    )
-}
-
-/// Reads the sealed reason for an objection. Returns `None` if none was stored, or if a vault is
-/// too old to store one.
+/// Reads the sealed reason for an objection. Returns `None` if none was stored.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -133,9 +117,5 @@ pub fn read_objection<'a>(
     cluster: &'a Cluster,
     objection: &OfObjection,
 ) -> BoxFuture<'a, Result<Option<Bytes>, CallFailure>> {
-    Box::pin(
-        cluster
-            .send(objection.shard, calls::READ_OBJECTION, objection)
-            .map(empty_if_too_old),
-    )
+    cluster.ask_shard(objection.shard, calls::READ_OBJECTION, objection)
 }

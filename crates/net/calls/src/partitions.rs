@@ -13,8 +13,8 @@ use bailiwick_types::{Jurisdiction, ShardId};
 use futures::future::BoxFuture;
 use tokio::time::Instant;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::read_layout;
 
 /// How often to ask again when the cluster does not list a jurisdiction yet.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -78,8 +78,10 @@ pub fn history(
     jurisdiction: Jurisdiction,
 ) -> BoxFuture<'_, Result<LayoutHistory, CallFailure>> {
     Box::pin(async move {
-        let groups = count(cluster, jurisdiction).await?;
-        read_layout(cluster, ShardId::home(jurisdiction), groups).await
+        // This waits for a jurisdiction that no node lists yet.
+        count(cluster, jurisdiction).await?;
+        let home = ShardId::home(jurisdiction);
+        cluster.ask_shard(home, calls::READ_LAYOUT, &home).await
     })
 }
 

@@ -9,7 +9,6 @@ use futures::future::BoxFuture;
 
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::empty_if_too_old;
 
 /// Reads the later keys that a jurisdiction's vaults have scheduled. None starts before its
 /// earliest minute, which the rosters fix, because orders about earlier times do not cover that
@@ -22,10 +21,10 @@ pub fn read_schedule(
     jurisdiction: Jurisdiction,
 ) -> BoxFuture<'_, Result<Vec<ScheduledKey>, CallFailure>> {
     Box::pin(async move {
-        // A vault of an earlier release knows of none.
         let home = ShardId::home(jurisdiction);
-        let reply = cluster.send(home, calls::READ_PSEUDONYM_KEYS, &home).await;
-        let schedule = empty_if_too_old(reply)?;
+        let schedule = cluster
+            .ask_shard(home, calls::READ_PSEUDONYM_KEYS, &home)
+            .await?;
         Ok(schedule.into_iter().map(without_early_start).collect())
     })
 }

@@ -1,7 +1,7 @@
 //! Signs the commands that destroy or unlock data, and reads the root that lists their signers.
 //!
-//! A command is first sent without a signature, which is all that a jurisdiction without a root or
-//! a vault of an earlier release understands. It is signed only if the vault asks for that.
+//! A command is first sent without a signature, which is all that a jurisdiction without a root
+//! needs. It is signed only if the vault asks for that.
 //!
 //! The refusal of the unsigned command costs a Raft entry. A client therefore remembers the groups
 //! that have asked, and signs their endings and deletions at once.
@@ -72,9 +72,8 @@ impl Cluster {
         Request: Serialize + Send + 'a,
         Reply: DeserializeOwned + Send + 'a,
     {
-        let unsigned = call.unsigned();
         let reply = self.ask_signed(shard, call, request, action);
-        Box::pin(reply.map_err(move |failure| SendError::new(unsigned, failure)))
+        Box::pin(reply.map_err(SendError::new))
     }
 
     /// Works like [`Cluster::send_signed`], but returns a [`CallFailure`].
@@ -137,11 +136,7 @@ impl Cluster {
     fn authorise_at_once(&self, shard: ShardId, action: &Action) -> Option<Authorisation> {
         let is_frequent = matches!(
             action,
-            Action::EndNumbers(_)
-                | Action::ReportEndings(..)
-                | Action::KeepEndings(..)
-                | Action::DeleteAccount(..)
-                | Action::DeleteAccountAt { .. }
+            Action::ReportEndings(..) | Action::KeepEndings(..) | Action::DeleteAccountAt { .. }
         );
         let key = self.signing_key().filter(|_| is_frequent)?;
 

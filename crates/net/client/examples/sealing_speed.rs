@@ -15,7 +15,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::RecordsStored;
 use bailiwick_client::sealing::{MemoryHighWater, Sealing, SealingIdentity};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::record::{PhoneRecord, Plaintext};
@@ -23,7 +22,7 @@ use bailiwick_envelope::session_state::SessionState;
 use bailiwick_threshold::RecordToSeal;
 use bailiwick_transport::Procedure;
 use bailiwick_types::{RecordId, SubjectPseudonym};
-use support::{Vault, World, answer, cluster, directory, home, name};
+use support::{Vault, World, answer, cluster, directory, home, name, put};
 use tokio::net::TcpListener;
 
 const RUN: Duration = Duration::from_secs(4);
@@ -48,7 +47,7 @@ async fn vault(world: &World) -> Vault {
         Procedure::ReadCertificate => answer(&certificates),
         Procedure::OpenSession => answer(&Accepted),
         Procedure::SessionStatus => answer(&SessionState::Confirmed),
-        _ => answer(&RecordsStored::default()),
+        _ => support::stored(),
     };
     Vault::on(listener, script)
 }
@@ -67,8 +66,7 @@ async fn measure(callers: usize, records: usize) -> f64 {
 
     let cluster = cluster(&[&vault], "edge", Duration::from_secs(10));
     let sealing = Arc::new(Sealing::start(cluster, home(), identity, 1));
-    sealing
-        .put(vec![record()], 1)
+    put(&sealing, vec![record()])
         .await
         .expect("a first session");
 
@@ -80,7 +78,7 @@ async fn measure(callers: usize, records: usize) -> f64 {
             let mut stored = 0;
             while begun.elapsed() < RUN {
                 let batch = (0..records).map(|_| record()).collect();
-                stored += sealing.put(batch, 1).await.expect("stored").len();
+                stored += put(&sealing, batch).await.expect("stored").len();
             }
             stored
         });

@@ -61,7 +61,6 @@
 //! | administer a cluster | [`operator`] |
 //! | verify the audit log | [`auditor`], [`mirror`], [`receipt`] |
 //! | make any other call to a vault | [`Cluster::send`], [`calls`] |
-//! | work with vaults of earlier releases | [`compat`] |
 //!
 //! # Futures
 //! Functions that another crate awaits return a `BoxFuture`, as they do in the other crates
@@ -73,7 +72,6 @@
 //! construction in `bailiwick-threshold`.
 
 mod administration;
-pub mod compat;
 pub mod partitions;
 mod records;
 mod requests;

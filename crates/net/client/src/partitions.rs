@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use bailiwick_calls::compat::read_layout;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::layout::{Layout, LayoutHistory};
 use bailiwick_envelope::partition::PARTITIONS;
@@ -13,6 +12,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym,
 use futures::future::{BoxFuture, select_ok};
 use tokio::sync::watch;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::sealing::{Sealing, SealingIdentity};
 
@@ -87,14 +87,11 @@ async fn first_layout(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<L
         groups => {
             let mut reads = Vec::new();
             for partition in 0..groups {
-                reads.push(Box::pin(read_layout(
-                    cluster,
-                    ShardId {
-                        jurisdiction,
-                        partition,
-                    },
-                    groups,
-                )));
+                let shard = ShardId {
+                    jurisdiction,
+                    partition,
+                };
+                reads.push(cluster.ask_shard(shard, calls::READ_LAYOUT, &shard));
             }
 
             Some(select_ok(reads).await.ok()?.0)

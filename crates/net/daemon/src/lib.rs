@@ -27,7 +27,6 @@
 
 pub mod accepted_bundle;
 pub mod access;
-mod compat;
 pub mod config;
 pub mod current;
 pub mod failure;

@@ -15,7 +15,6 @@
 pub mod access;
 pub mod backup_key;
 pub mod calls;
-pub mod compat;
 pub mod config;
 pub mod failure;
 pub mod http;

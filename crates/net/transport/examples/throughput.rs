@@ -88,7 +88,7 @@ async fn calls(connection: &Connection, callers: usize, payload: usize) -> Outco
                 let mut done = 0_u64;
                 while begin.elapsed() < MEASURE {
                     connection
-                        .call(Procedure::AppendBlock, payload.clone(), DEADLINE)
+                        .call(Procedure::AppendBlocks, payload.clone(), DEADLINE)
                         .await?;
                     done += u64::from(Instant::now() >= begin);
                 }
@@ -109,7 +109,7 @@ async fn calls(connection: &Connection, callers: usize, payload: usize) -> Outco
 async fn stream(connection: &Connection, payload: usize) -> Outcome<f64> {
     let payload = Bytes::from(vec![7; payload]);
     let (mut sender, mut receiver) = connection
-        .open(Procedure::AppendBlock, Bytes::new())
+        .open(Procedure::AppendBlocks, Bytes::new())
         .await?;
     let begin = Instant::now();
     let mut sent = 0_usize;

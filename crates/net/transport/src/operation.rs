@@ -64,6 +64,21 @@ macro_rules! procedures {
     };
 }
 
+/// The codes of operations that no longer exist.
+pub const RETIRED_CODES: &[u16] = &[
+    0x0251, // report-service
+    0x0301, // append-block
+    0x0306, // append-searchable
+    0x0308, // append-numbers
+    0x030a, // end-numbers
+    0x0310, // delete-account
+    0x0320, // append-ranked
+    0x0704, // read-ciphertext
+    0x070b, // find-records
+    0x0790, // enter-retraction
+    0x0794, // count-retracted
+];
+
 procedures! {
     /// Raft: append entries, and heartbeats.
     RaftAppend = 0x0100, "raft-append", VAULTS => Vault;
@@ -135,16 +150,12 @@ procedures! {
     MendReplica = 0x023d, "mend-replica", OPERATORS => Vault;
     /// Carry a connection to another vault, which the caller cannot reach directly.
     Relay = 0x0250, "relay", VAULT_CLIENTS => Vault;
-    /// Report a service's health and configuration to a vault.
-    ReportService = 0x0251, "report-service", &[Edge, Intake, ApproverWorkflow, ApproverLegalReview] => Vault;
     /// Read the latest service reports that this vault has received, and its own report.
     ReadServices = 0x0252, "read-services", &[Operator, Auditor] => Vault;
     /// Read the reasons that approvers gave this vault for not having released a request.
     ReadObstacles = 0x0253, "read-obstacles", REQUEST_READERS => Vault;
     /// Open a sealing session.
     OpenSession = 0x0300, "open-session", EDGES => Vault;
-    /// Append a block of sealed records.
-    AppendBlock = 0x0301, "append-block", EDGES => Vault;
     /// Read the status of a sealing session.
     SessionStatus = 0x0302, "session-status", &[Edge, Operator] => Vault;
     /// Confirm, as an approver, that its part of a session can be decrypted.
@@ -152,23 +163,13 @@ procedures! {
     /// Ask any vault whether its own replica has a session or block, to check the leader's
     /// acknowledgements.
     ConfirmSession = 0x0304, "confirm-session", EDGES => Vault;
-    /// Append a block of sealed records, with tags of their contents. As a stream, it carries the
-    /// calls of `append-blocks` for several groups.
+    /// Open a stream that carries the calls of `append-blocks` for several groups.
     AppendRecords = 0x0305, "append-records", EDGES => Vault;
-    /// Append a block of sealed records that have search tokens, the keyed hashes by which a search
-    /// finds them.
-    AppendSearchable = 0x0306, "append-searchable", EDGES => Vault;
-    /// Ask whether a jurisdiction accepts records with search tokens.
+    /// Ask whether a jurisdiction accepts records with search tokens. Only edges of release 1.7.0
+    /// ask, and it always does.
     SearchSupport = 0x0307, "search-support", EDGES => Vault;
-    /// Append a block together with tags by which vaults tell when an account's phone number has
-    /// changed.
-    AppendNumbers = 0x0308, "append-numbers", EDGES => Vault;
     /// Read how long a jurisdiction keeps records.
     ReadRetention = 0x0309, "read-retention", EDGES => Vault;
-    /// Record that accounts have stopped using phone numbers.
-    EndNumbers = 0x030a, "end-numbers", EDGES => Vault;
-    /// Record that a user has deleted their account.
-    DeleteAccount = 0x0310, "delete-account", EDGES => Vault;
     /// Read which released records would still be stored if no hold or request protected them from
     /// deletion.
     ReadKeptByPolicy = 0x0311, "read-kept-by-policy", &[Recipient] => Vault;
@@ -307,8 +308,6 @@ procedures! {
     PutPartial = 0x0702, "put-partial", APPROVERS => Vault;
     /// Fetch the partials of a request.
     ReadPartials = 0x0703, "read-partials", &[Recipient] => Vault;
-    /// Fetch the ciphertext of a released selection.
-    ReadCiphertext = 0x0704, "read-ciphertext", &[Recipient] => Vault;
     /// Acknowledge, as the recipient, that a request's records were received.
     AcknowledgeDelivery = 0x0705, "acknowledge-delivery", &[Recipient] => Vault;
     /// List the labels of a subject's records for a case.
@@ -321,8 +320,6 @@ procedures! {
     LookUpAccounts = 0x0709, "look-up-accounts", &[Intake, ApproverWorkflow, ApproverLegalReview, Auditor] => Vault;
     /// Between vaults: log that a person is asking which accounts have records.
     LogLookups = 0x070a, "log-lookups", VAULTS => Vault;
-    /// Find the records that have the search tokens of an approved search.
-    FindRecords = 0x070b, "find-records", &[Recipient] => Vault;
     /// Read the time spans in which accounts had the phone numbers that were released or found.
     ReadNumberSpans = 0x070c, "read-number-spans", &[Recipient] => Vault;
     /// List the stored records that a search cannot cover.
@@ -351,9 +348,6 @@ procedures! {
     UseDesk = 0x0a00, "use-desk", &[Backend, Intake, Recipient] => Intake;
 
     // Add new operations below this marker.
-    /// Append a block together with ranks, by which vaults order an account's events within a
-    /// minute.
-    AppendRanked = 0x0320, "append-ranked", EDGES => Vault;
     /// Append several blocks to one group, as one Raft entry.
     AppendBlocks = 0x0370, "append-blocks", EDGES => Vault;
     /// Store endings of phone numbers, whether or not those numbers have arrived.
@@ -382,9 +376,7 @@ procedures! {
     ReadNumberEnds = 0x0368, "read-number-ends", &[Recipient] => Vault;
     /// Read which phone records repeat a number that is stored under an earlier pseudonym key.
     ReadNumberLinks = 0x0369, "read-number-links", &[Recipient] => Vault;
-    /// Fetch the headers of the sessions in which a released selection's records were stored. A
-    /// vault of an earlier release does not know this operation, and the answer then states no
-    /// times of storage.
+    /// Fetch the headers of the sessions in which a released selection's records were stored.
     ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
     /// Read when the accounts of released records were deleted.
     ReadAccountDeletions = 0x0328, "read-account-deletions", &[Recipient] => Vault;
@@ -408,8 +400,7 @@ procedures! {
     ReadBackups = 0x0280, "read-backups", &[Operator, Auditor] => Vault;
     /// Read when the backups of the groups that a vault leads were checked and rehearsed.
     ReadBackupChecks = 0x0281, "read-backup-checks", &[Operator, Auditor] => Vault;
-    /// Ask whether records may have details. A vault of an earlier release does not know this
-    /// operation, and the edge then seals none.
+    /// Make a group accept records with details.
     DetailSupport = 0x0340, "detail-support", EDGES => Vault;
     /// Fetch a page of the records that a released search has found, including those with details.
     FindRecordPage = 0x0740, "find-record-page", &[Recipient] => Vault;
@@ -478,16 +469,12 @@ procedures! {
     ReadResidencyEvents = 0x0773, "read-residency-events", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Tell a partition that its jurisdiction has grown.
     CopyLayout = 0x0752, "copy-layout", VAULTS => Vault;
-    /// Enter a retraction of wrong records, and learn how many it covers.
-    EnterRetraction = 0x0790, "enter-retraction", &[Intake] => Vault;
     /// Submit a reviewer's signed decision about a retraction.
     DecideRetraction = 0x0791, "decide-retraction", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
     /// Read a page of the retractions, with their signatures.
     ReadRetractions = 0x0792, "read-retractions", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read the signed manifests of indexed records, which say when those were stored.
     ReadRecordBlocks = 0x0793, "read-record-blocks", APPROVERS => Vault;
-    /// Count the records of a retraction in a further partition.
-    CountRetracted = 0x0794, "count-retracted", VAULTS => Vault;
     /// Tell a partition of a retraction that has taken effect.
     CopyRetraction = 0x0795, "copy-retraction", VAULTS => Vault;
     /// Enter a retraction with the pseudonyms of its accounts, so that its count is exact.
@@ -542,6 +529,7 @@ mod tests {
         for procedure in Procedure::ALL {
             assert_eq!(Procedure::from_code(procedure.code()), Some(*procedure));
             assert!(names.insert(procedure.as_str()), "{procedure} twice");
+            assert!(!RETIRED_CODES.contains(&procedure.code()), "{procedure}");
         }
         assert_eq!(Procedure::from_code(0), None);
         assert_eq!(Procedure::from_code(0xffff), None);

@@ -45,6 +45,12 @@ pub trait Handler: Send + Sync + 'static {
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, Refusal>>;
 
+    /// Returns the refusal of a call whose operation no longer exists. Without one, the caller
+    /// would conclude that this process is too old.
+    fn retired_refusal(&self) -> Option<Refusal> {
+        None
+    }
+
     /// Serves one stream. Returning ends both directions. The future is dropped if the peer aborts
     /// the stream or the connection closes.
     fn stream(

@@ -26,7 +26,7 @@ use crate::limits::{
     CALL_BYTES_PER_CONNECTION, DEADLINE_CEILING, FRAME_BYTES, SNAPSHOT_AGE, SNAPSHOT_CHECK_PERIOD,
     STREAMS_PER_CONNECTION,
 };
-use crate::operation::Procedure;
+use crate::operation::{Procedure, RETIRED_CODES};
 use crate::server::{Context, Place, Reader, Writer};
 use crate::stream::StreamState;
 use crate::validity::{NoLongerValid, Validity};
@@ -210,6 +210,16 @@ impl Session {
         };
 
         let id = frame.stream;
+        if RETIRED_CODES.contains(&frame.operation)
+            && let Some(refusal) = self.context.handler.retired_refusal()
+        {
+            self.context.counters.count(RefusalReason::NotServed);
+            let link = self.link.clone();
+            return self.spawn(permits, async move {
+                let _ = link.outbound.send(refusal_frame(id, &refusal)).await;
+            });
+        }
+
         let operation = match self.authorise(frame.operation) {
             Ok(_) if frame.deadline_ms == 0 => {
                 Err((RefusalReason::NoDeadline, ErrorClass::NoDeadline))

@@ -17,9 +17,9 @@ use std::net::IpAddr;
 
 use bailiwick_answer::cover::AddressUse;
 use bailiwick_answer::order_date::OrderDate;
+use bailiwick_client::Cluster;
 use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::large_files::{read_large_file, submit_large_file};
-use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::extensions::{CarryRules, RequestExtensions, RequestProperties};
@@ -38,7 +38,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer_limits::AnswerLimits;
 use crate::certificate_file::is_for_encryption;
-use crate::compat::accepts_extensions;
 use crate::confirmations::Confirmations;
 use crate::connections;
 use crate::correspondence::accounts::People;
@@ -480,22 +479,13 @@ impl CoverNote {
 }
 
 impl BoundNote {
-    /// Binds the request to a list of extensions if it needs one and the vaults accept it, which
-    /// changes the request's id again. The list must be submitted with the request.
-    ///
-    /// # Errors
-    /// [`CallFailure`] when the vaults do not answer.
-    pub async fn extend(
-        &self,
-        cluster: &Cluster,
-        request: &mut DisclosureRequest,
-    ) -> Result<Option<RequestExtensions>, CallFailure> {
-        if !(self.properties.is_narrowed || self.properties.has_findings)
-            || !accepts_extensions(cluster, request.jurisdiction).await?
-        {
-            return Ok(None);
+    /// Binds the request to a list of extensions if it needs one, which changes the request's id
+    /// again. The list must be submitted with the request.
+    pub fn extend(&self, request: &mut DisclosureRequest) -> Option<RequestExtensions> {
+        if !(self.properties.is_narrowed || self.properties.has_findings) {
+            return None;
         }
-        Ok(self.bind_extensions(request))
+        self.bind_extensions(request)
     }
 
     /// Returns whether the request opens records that its answer must leave out.

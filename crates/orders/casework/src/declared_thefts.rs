@@ -1,13 +1,11 @@
 //! Reads the declared thefts, and decides whether a thief may have hidden records from a request.
 
-use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_client::{CallFailure, Cluster, calls, partitions};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{RequestState, ShardId, Timestamp};
-
-use crate::compat::may_hide_numbers;
 
 /// Returns whether a thief may have hidden records from a request that was entered at `logged_at`.
 /// Its selection is fixed at entry, so a later declaration does not bring them back.
@@ -26,8 +24,7 @@ pub async fn may_lack_records(cluster: &Cluster, view: &RequestView) -> Result<b
         return Ok(false);
     }
     let declared = ask_partitions(cluster, view).await?;
-    Ok(may_have_hidden(&declared, view.logged_at)
-        || may_hide_numbers(cluster, view, &declared).await)
+    Ok(may_have_hidden(&declared, view.logged_at))
 }
 
 /// Reads the thefts that are declared in the partitions of a request's subjects.
@@ -65,9 +62,5 @@ pub(crate) async fn ask_partition(
     cluster: &Cluster,
     shard: ShardId,
 ) -> Result<Vec<DeclaredTheft>, CallFailure> {
-    match cluster.send(shard, calls::READ_THEFTS, &shard).await {
-        // No theft can be declared while a vault runs an earlier release.
-        Err(SendError::TooOld(_)) => Ok(Vec::new()),
-        reply => Ok(reply?),
-    }
+    Ok(cluster.send(shard, calls::READ_THEFTS, &shard).await?)
 }

@@ -1,15 +1,13 @@
 //! Sends intake's [notes](bailiwick_policy::intake_note) about requests to the vaults.
 
-use bailiwick_client::{CallFailure, Cluster, SendError};
+use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_service::calls::NOTE_REQUEST;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
-use crate::compat::send_note_as_file;
-
-/// Sends a note. It does nothing while a vault runs a release that does not accept notes.
+/// Sends a note.
 ///
 /// # Errors
 /// Returns [`CallFailure`] if the vaults refuse the note or do not answer.
@@ -21,10 +19,7 @@ pub fn send_note<'a>(
     Box::pin(async move {
         let shard = ShardId::home(view.request.jurisdiction);
         let message = (shard, view.id, note);
-        match cluster.send(shard, NOTE_REQUEST, &message).await {
-            Ok(_) => Ok(()),
-            Err(SendError::TooOld(_)) => send_note_as_file(cluster, view, &message.2).await,
-            Err(error) => Err(error.into()),
-        }
+        cluster.send(shard, NOTE_REQUEST, &message).await?;
+        Ok(())
     })
 }

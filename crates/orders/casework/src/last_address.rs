@@ -234,8 +234,6 @@ pub(crate) struct Fit {
 /// The reason that a request cannot be fitted to its accounts' last addresses.
 pub(crate) enum FitError {
     Lookup(CallFailure),
-    /// The vaults of the request's jurisdiction cannot look up a last address.
-    TooOld,
     /// The order has already opened another minute in this jurisdiction.
     SecondMinute,
 }
@@ -276,10 +274,9 @@ pub(crate) async fn fit_request(
     let mut replies = LastAddresses::default();
     let mut unasked = Unasked::default();
     if !is_refused {
-        let own = match ask(lookup, here, key, &accounts, end).await {
-            Err(SendError::TooOld(_)) => return Err(FitError::TooOld),
-            own => own.map_err(|error| FitError::Lookup(error.into()))?,
-        };
+        let own = ask(lookup, here, key, &accounts, end)
+            .await
+            .map_err(|error| FitError::Lookup(error.into()))?;
 
         let mut others = &lookup.jurisdictions().await - &entered.out_of_reach;
         others.remove(&here);

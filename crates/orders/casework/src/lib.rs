@@ -49,7 +49,6 @@ pub mod answer_limits;
 pub mod call_back;
 mod certificate_file;
 pub mod comparison;
-mod compat;
 pub mod confirmations;
 pub mod connections;
 pub mod correspondence;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::reply::is_unsearchable;
-use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
+use bailiwick_client::{CallFailure, Cluster, calls, partitions};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::declared_loss::DeclaredLoss;
 use bailiwick_envelope::loss::Loss;
@@ -161,16 +161,12 @@ impl Inquiry {
     }
 }
 
-/// Reads the losses that concern a group: its own, and that of an earlier cluster. A vault of an
-/// earlier release has recorded none.
+/// Reads the losses that concern a group: its own, and that of an earlier cluster.
 ///
 /// # Errors
 /// [`CallFailure`] when the group does not answer.
 pub async fn read(cluster: &Cluster, shard: ShardId) -> Result<Vec<Loss>, CallFailure> {
-    let mut losses = match cluster.send(shard, calls::READ_LOSSES, &shard).await {
-        Err(SendError::TooOld(_)) => return Ok(Vec::new()),
-        reply => reply?,
-    };
+    let mut losses = cluster.send(shard, calls::READ_LOSSES, &shard).await?;
 
     // Only the home group lists the declared loss.
     if shard != ShardId::home(shard.jurisdiction) {
@@ -188,10 +184,7 @@ pub async fn read_declared(
     jurisdiction: Jurisdiction,
 ) -> Result<DeclaredLoss, CallFailure> {
     let home = ShardId::home(jurisdiction);
-    match cluster.send(home, calls::READ_DECLARED_LOSS, &home).await {
-        Err(SendError::TooOld(_)) => Ok(DeclaredLoss::default()),
-        reply => Ok(reply?),
-    }
+    Ok(cluster.send(home, calls::READ_DECLARED_LOSS, &home).await?)
 }
 
 /// Returns whether a request has a result: its records, or the finding that there are none.

@@ -17,8 +17,6 @@ use bailiwick_policy::RuleId;
 use bailiwick_types::{RequestState, Role, Timestamp};
 use futures::future::BoxFuture;
 
-use crate::compat::reads_ended_orders;
-
 /// The reason why a "no data" letter should not be sent yet.
 pub const NOT_READ: &str =
     "the approvers have not read the order yet, and a rule may still refuse it";
@@ -118,15 +116,14 @@ pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, Re
 }
 
 /// Works like [`wait_for_checks`], and also waits for a request that has ended at its entry.
-/// Returns its latest view, and whether the approvers have yet to read it. It returns at once if
-/// the vaults are too old to ask them.
+/// Returns its latest view, and whether the approvers have yet to read it.
 pub fn wait_for_reading(
     cluster: &Cluster,
     view: RequestView,
 ) -> BoxFuture<'_, (RequestView, bool)> {
     Box::pin(async move {
         let view = wait_for_checks(cluster, view).await;
-        if !awaits_reading(&view, now()) || !reads_ended_orders(cluster).await {
+        if !awaits_reading(&view, now()) {
             return (view, false);
         }
         let view = wait_while(cluster, view, |view| awaits_reading(view, now())).await;

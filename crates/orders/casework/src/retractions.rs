@@ -5,7 +5,7 @@ pub mod review;
 
 use std::ops::RangeInclusive;
 
-use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::loss::MINUTE_LEAD;
@@ -34,7 +34,7 @@ pub struct AnswerFacts {
 }
 
 impl Retractions {
-    /// Reads a jurisdiction's retractions. It has none while a vault runs an earlier release.
+    /// Reads a jurisdiction's retractions.
     ///
     /// # Errors
     /// [`CallFailure`] when the vaults do not answer.
@@ -43,10 +43,7 @@ impl Retractions {
         let mut all: Vec<RetractionState> = Vec::new();
         loop {
             let read = (home, all.last().map(|last| last.retraction.id()));
-            let page = match cluster.send(home, calls::READ_RETRACTIONS, &read).await {
-                Err(SendError::TooOld(_)) => Vec::new(),
-                page => page?,
-            };
+            let page = cluster.send(home, calls::READ_RETRACTIONS, &read).await?;
             let is_last = page.len() < RETRACTIONS_PER_PAGE;
             all.extend(page);
             if is_last {

@@ -123,9 +123,7 @@ impl EntryOutcome {
     }
 
     pub(super) fn is_too_large(&self) -> bool {
-        self.problem
-            .iter()
-            .any(|body| body.error.matched_records().is_some())
+        self.problem.iter().any(|body| body.error.matched.is_some())
     }
 }
 
@@ -392,10 +390,6 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             let reason = "no officer signed the order, and the files with the authority's seal are larger than \
                           1 MiB: ask the authority for a smaller file, or for the order signed by its officer";
             Problem::input("attachments", "unverifiable", reason)
-        }
-        SubmissionError::LastAddressTooOld => {
-            let reason = "a vault is too old for it: enter the order when all vaults and approvers are upgraded";
-            Problem::new(status, "order.scope.last_address", "upgrade_first", reason)
         }
         SubmissionError::SecondMinute => {
             let reason = "this order was entered for another minute of an account: withdraw that request if nothing has been released for it; otherwise that address needs a new order, and you can enter the phone numbers and the other accounts without it";

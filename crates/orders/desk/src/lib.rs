@@ -22,7 +22,7 @@
 //! shared    access entry_reply further_parts inbox_keys last_views others_requests own_register
 //!           repetitions voided
 //! store     inbox
-//! base      compat config texts
+//! base      config texts
 //! ```
 
 mod access;
@@ -34,7 +34,6 @@ mod authorities;
 mod backup;
 mod call_backs;
 mod cases;
-mod compat;
 pub mod config;
 mod corrections;
 mod entering;
@@ -75,7 +74,6 @@ mod voided;
 mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -161,9 +159,6 @@ struct Desk {
     /// last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
     turns: Arc<entry_plan::Turns>,
-    /// Whether all vaults are known to support passkey signatures on statements and panel
-    /// decisions.
-    has_passkeys: AtomicBool,
     console: Arc<ConsoleWatch>,
 }
 
@@ -347,7 +342,6 @@ impl Desk {
             turns: Arc::default(),
             others: Arc::default(),
             backup: Arc::default(),
-            has_passkeys: AtomicBool::new(false),
             console: Arc::default(),
             config,
             cluster,

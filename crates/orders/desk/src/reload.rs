@@ -4,7 +4,6 @@
 //! inbox, is shared with the previous one.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
 use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, DESK_BODY_BYTES};
 use bailiwick_client::leaders::LeaderWatch;
@@ -107,7 +106,6 @@ impl Desk {
             turns: self.turns.clone(),
             others: self.others.clone(),
             backup: self.backup.clone(),
-            has_passkeys: AtomicBool::new(false),
             console: self.console.clone(),
             config,
             policies,

@@ -3,10 +3,8 @@
 //! signature themselves.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::Ordering;
 
 use bailiwick_api::desk::{OfJurisdiction, SignerDetail};
-use bailiwick_client::calls;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::people::{Caseworker, PanelMember};
 use bailiwick_envelope::statement::CaseStatement;
@@ -24,7 +22,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfJurisdiction) -> Result<Sign
         .flat_map(|caseworker| &caseworker.states)
         .collect();
     Ok(SignerDetail {
-        ready: desk.knows_passkeys().await,
+        ready: true,
         seat: desk
             .panel(jurisdiction)
             .find(|member| member.is_passkey && member.person == desk.caller.id)
@@ -49,21 +47,6 @@ impl Desk {
             .jurisdiction(jurisdiction)
             .into_iter()
             .flat_map(|trust| &trust.panel)
-    }
-
-    /// Returns whether every vault accepts passkey signatures on statements and rights panel
-    /// decisions. Once true, this stays true, so it is cached.
-    async fn knows_passkeys(&self) -> bool {
-        if self.has_passkeys.load(Ordering::Relaxed) {
-            return true;
-        }
-        // Vaults that run an earlier version refuse to tell a desk their version. Treat that as no
-        // support for passkey signatures.
-        let asked = self.cluster.send(None, calls::READ_VERSIONS, &()).await;
-        let are_known =
-            asked.is_ok_and(|versions| crate::compat::has_passkey_statements(&versions));
-        self.has_passkeys.store(are_known, Ordering::Relaxed);
-        are_known
     }
 
     /// Refuses a statement whose passkey is not allowed to make it. Otherwise approvers would

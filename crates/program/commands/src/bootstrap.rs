@@ -10,11 +10,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::{EnrolmentKind, VersionsInForce};
+use bailiwick_api::cluster::EnrolmentKind;
 use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
-use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::joined::{MemberFolder, POLL_INTERVAL};
 use bailiwick_daemon::reporting::trust_digest;
@@ -34,9 +34,6 @@ use crate::org::folder::refusal;
 use crate::output::{listed, print_failure};
 use crate::published_bundle::Subscription;
 
-/// The command version from which a jurisdiction has a root, the list of keys that may sign
-/// commands.
-const SIGNED_COMMANDS: u16 = 15;
 /// How often to ask the cluster while waiting for it.
 const ASK_INTERVAL: Duration = Duration::from_millis(100);
 /// The pause before `--watch` repeats a run that failed.
@@ -301,10 +298,11 @@ async fn set_up_jurisdiction(
     }
 
     let home = ShardId::home(jurisdiction);
-    let revoked = match caller.cluster.send(home, calls::READ_REVOKED, &home).await {
-        Err(SendError::TooOld(_)) => Vec::new(),
-        reply => reply.or_fail(format!("could not read the revocations of {jurisdiction}"))?,
-    };
+    let revoked = caller
+        .cluster
+        .send(home, calls::READ_REVOKED, &home)
+        .await
+        .or_fail(format!("could not read the revocations of {jurisdiction}"))?;
 
     let mut names = BTreeSet::new();
     for member in &provider.members {
@@ -460,8 +458,7 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
     }
 }
 
-/// Waits until the approvers have told the vaults who may sign commands and statements. Returns at
-/// once if a vault is too old for that.
+/// Waits until the approvers have told the vaults who may sign commands and statements.
 ///
 /// # Errors
 /// [`Failure`] when the cluster does not answer, or the time is up.
@@ -473,15 +470,6 @@ pub async fn wait_for_root(
     let until = Instant::now() + wait;
     let what = format!("could not read the signers of {jurisdiction}");
     loop {
-        let versions: VersionsInForce = cluster
-            .send(None, calls::READ_VERSIONS, &())
-            .await
-            .or_fail(&what)?;
-        let is_old = |newest: &Option<u16>| newest.is_some_and(|it| it < SIGNED_COMMANDS);
-        if versions.nodes.iter().any(|(_, newest)| is_old(newest)) {
-            return Ok(());
-        }
-
         let status = read_root(cluster, ShardId::home(jurisdiction))
             .await
             .or_fail(&what)?;

@@ -17,7 +17,7 @@ const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a leader may take to notice that another vault has started.
 const NOTICE_TIME: Duration = Duration::from_secs(15);
 
-/// Asks a jurisdiction's leader. Returns `None` if it is of an earlier release, or does not answer.
+/// Asks a jurisdiction's leader. Returns `None` if it does not answer.
 async fn observe(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<Observation> {
     let shard = ShardId::home(jurisdiction);
     let reading = cluster.send(shard, READ_HEALTH, &shard);

@@ -20,7 +20,6 @@
 pub mod authority;
 pub mod bootstrap;
 pub mod caller;
-mod compat;
 pub mod confirmation;
 pub mod connect;
 pub mod disclose;

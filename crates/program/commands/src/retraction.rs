@@ -14,7 +14,7 @@ use bailiwick_casework::retractions::answers::complete_from;
 use bailiwick_casework::retractions::review::{Reader, Review};
 use bailiwick_casework::sources::Sources;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::{SendError, calls, now};
+use bailiwick_client::{calls, now};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
@@ -207,19 +207,12 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     }
 
     let home = ShardId::home(jurisdiction);
-    let cluster = &caller.cluster;
-    let named = (home, retraction.clone(), subjects);
-    let entered = match cluster
-        .send(home, calls::ENTER_NAMED_RETRACTION, &named)
+    let message = (home, retraction, subjects);
+    caller
+        .cluster
+        .send(home, calls::ENTER_NAMED_RETRACTION, &message)
         .await
-    {
-        Err(SendError::TooOld(_)) => {
-            let message = (home, retraction);
-            cluster.send(home, calls::ENTER_RETRACTION, &message).await
-        }
-        entered => entered,
-    };
-    entered.or_fail("could not enter the retraction")
+        .or_fail("could not enter the retraction")
 }
 
 /// Reads the size of a retraction, and for a reviewer also what protects its records.

@@ -11,9 +11,7 @@ use axum::http::{StatusCode, header::RETRY_AFTER};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json};
-use bailiwick_api::account::{
-    DeleteAccount, DeleteAccountAt, DeletionInput, DeletionReply, DeletionResult,
-};
+use bailiwick_api::account::{DeleteAccountAt, DeletionInput, DeletionReply, DeletionResult};
 use bailiwick_api::edge::{ErrorBody, FieldError, FieldErrorCode};
 use bailiwick_client::normalise::{NormalisedDeletion, check_not_future, parse_deletion};
 use bailiwick_client::{SendError, calls};
@@ -276,40 +274,21 @@ impl Edge {
             covers_stored,
         };
 
-        match self
-            .cluster
-            .send_signed(shard, calls::DELETE_ACCOUNT_AT, message, action)
-            .await
-        {
-            // Vaults of an earlier release erase the whole minute.
-            Err(SendError::TooOld(_)) => {}
-            result => return result,
-        }
-
-        let message = DeleteAccount::new(shard, subject, at.minute);
-        let action = Action::DeleteAccount(subject, at.minute);
         self.cluster
-            .send_signed(shard, calls::DELETE_ACCOUNT, message, action)
+            .send_signed(shard, calls::DELETE_ACCOUNT_AT, message, action)
             .await
     }
 }
 
 fn deletion_failure(failure: &SendError) -> FieldError {
     let message = failure.to_string();
-    match (failure, failure.rejection_code()) {
-        (SendError::TooOld(_), _) => FieldError::new(
-            "account",
-            FieldErrorCode::ShardRefused,
-            "accounts cannot be deleted until all vaults are upgraded",
-        ),
-        (_, Some(RejectionCode::Frozen)) => {
-            FieldError::new("account", FieldErrorCode::Frozen, &message)
-        }
-        (_, Some(code)) if code.as_str() == RejectionCode::ERASURES_SPENT => {
+    match failure.rejection_code() {
+        Some(RejectionCode::Frozen) => FieldError::new("account", FieldErrorCode::Frozen, &message),
+        Some(code) if code.as_str() == RejectionCode::ERASURES_SPENT => {
             FieldError::new("account", FieldErrorCode::OVER_BUDGET, &message)
         }
-        (_, Some(_)) => FieldError::new("account", FieldErrorCode::ShardRefused, &message),
-        (_, None) => FieldError::new("account", FieldErrorCode::NOT_REACHED, &message),
+        Some(_) => FieldError::new("account", FieldErrorCode::ShardRefused, &message),
+        None => FieldError::new("account", FieldErrorCode::NOT_REACHED, &message),
     }
 }
 

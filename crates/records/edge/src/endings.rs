@@ -11,7 +11,7 @@ use bailiwick_api::edge::{
     BATCH_RECORDS, CheckedRecord, EndingInput, FieldError, FieldErrorCode, RecordResult,
     RecordStatus,
 };
-use bailiwick_api::numbers::{EndNumbers, ReportEndings};
+use bailiwick_api::numbers::ReportEndings;
 use bailiwick_client::normalise::{NormalisedEnding, Rules, normalise_ending};
 use bailiwick_client::{SendError, calls};
 use bailiwick_daemon::clock;
@@ -311,14 +311,8 @@ impl Edge {
         backend: Option<&Name>,
         endings: &[Ending],
     ) -> Result<Vec<EndingOutcome>, SendError> {
-        let is_unnamed = |ending: &Ending| ending.kind == EndingKind::AnyNumber;
-        match self.report(shard, backend, endings).await {
-            // Earlier vaults would end any number, so they must not get an ending that names one.
-            Err(SendError::TooOld(_)) if endings.iter().all(is_unnamed) => {
-                self.end_by_minute(shard, endings).await
-            }
-            receipts => Ok(receipts?.iter().map(|receipt| receipt.outcome).collect()),
-        }
+        let receipts = self.report(shard, backend, endings).await?;
+        Ok(receipts.iter().map(|receipt| receipt.outcome).collect())
     }
 
     /// Sends endings to their groups, and returns one receipt for each, in order.
@@ -397,23 +391,6 @@ impl Edge {
             );
         }
         Ok(receipts)
-    }
-
-    /// Ends numbers in vaults of an earlier release, which know only minutes.
-    async fn end_by_minute(
-        &self,
-        shard: ShardId,
-        endings: &[Ending],
-    ) -> Result<Vec<EndingOutcome>, SendError> {
-        let endings: Vec<_> = endings
-            .iter()
-            .map(|ending| (ending.subject, ending.at.minute))
-            .collect();
-        let action = Action::EndNumbers(endings.clone());
-        let message = EndNumbers { shard, endings };
-        self.cluster
-            .send_signed(shard, calls::END_NUMBERS, message, action)
-            .await
     }
 }
 
@@ -497,15 +474,9 @@ fn status(outcome: Option<EndingOutcome>) -> (RecordStatus, Option<FieldError>) 
 /// Builds the error for a failed call that tells the vaults that phone numbers are no longer in
 /// use. The input is never at fault, so the backend should send it again.
 fn ending_failure(failure: &SendError) -> FieldError {
-    let (code, message) = match failure {
-        SendError::TooOld(_) => (
-            FieldErrorCode::ShardRefused,
-            "these endings cannot be stored until all vaults are upgraded".to_owned(),
-        ),
-        _ if failure.rejection_code() == Some(&RejectionCode::Frozen) => {
-            (FieldErrorCode::Frozen, failure.to_string())
-        }
-        _ => (FieldErrorCode::ShardRefused, failure.to_string()),
+    let code = match failure.rejection_code() {
+        Some(RejectionCode::Frozen) => FieldErrorCode::Frozen,
+        _ => FieldErrorCode::ShardRefused,
     };
-    FieldError::new("record", code, &message)
+    FieldError::new("record", code, &failure.to_string())
 }

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use anyhow::{anyhow, ensure};
 use bailiwick_api::edge::BATCH_RECORDS;
 use bailiwick_api::numbers::FindNumbers;
-use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_client::{Cluster, calls};
 use bailiwick_locks::lock;
 use bailiwick_types::{ShardId, SubjectPseudonym};
 use futures::future::join_all;
@@ -116,12 +116,7 @@ async fn send(
             Topic::Endable => calls::FIND_ENDABLE,
         };
 
-        let answers = match cluster.send(shard, call, &question).await {
-            Err(SendError::TooOld(_)) if topic == Topic::Endable => {
-                cluster.send(shard, calls::FIND_NUMBERS, &question).await?
-            }
-            answers => answers?,
-        };
+        let answers = cluster.send(shard, call, &question).await?;
 
         ensure!(
             answers.len() == page.len(),

@@ -22,7 +22,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_client::{SendError, calls};
+use bailiwick_client::calls;
 use bailiwick_envelope::ending::{Ending, EndingKind, Successor, WaitingEnding};
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::numbers::NumberTag;
@@ -375,10 +375,7 @@ impl Edge {
 
         let mut thefts = BTreeMap::new();
         for (shard, places) in by_shard {
-            let declared = match self.cluster.send(shard, calls::READ_THEFTS, &shard).await {
-                Err(SendError::TooOld(_)) => Vec::new(),
-                reply => reply?,
-            };
+            let declared = self.cluster.send(shard, calls::READ_THEFTS, &shard).await?;
             thefts.extend(places.into_iter().map(|place| (place, declared.clone())));
         }
 
@@ -404,13 +401,7 @@ impl Edge {
             }
         }
 
-        let waiting = match self.keep_all(&notes).await {
-            // Vaults of release 1.1.0 take no notes, and must still hear of the confirmations.
-            Err(error) if matches!(error.downcast_ref(), Some(SendError::TooOld(_))) => {
-                return Ok(Vec::new());
-            }
-            waiting => waiting?,
-        };
+        let waiting = self.keep_all(&notes).await?;
 
         Ok(waiting
             .into_iter()

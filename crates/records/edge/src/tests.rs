@@ -1,4 +1,4 @@
-//! Runs an edge against a mock vault that is outdated or refuses its calls.
+//! Runs an edge against a mock vault that refuses its calls.
 
 use std::path::Path;
 
@@ -6,16 +6,16 @@ use axum::body::Bytes;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription};
 use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordResult, RecordStatus};
-use bailiwick_api::numbers::{EndNumbers, FindNumbers, ReportEndings};
+use bailiwick_api::numbers::{FindNumbers, ReportEndings};
 use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::normalise::parse_endings;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::ending::{Ending, EndingKind, WaitingEnding};
-use bailiwick_envelope::numbers::EndingOutcome;
+use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::pseudonym_keys::{KeySuccessor, ScheduledKey};
 use bailiwick_envelope::rank::{EventTime, Rank};
+use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_testkit::parties::{france, name};
-use bailiwick_threshold::pseudonym;
 use bailiwick_transport::{
     Handler, Procedure, Server, ServerHandle, ServerOptions, StreamReceiver, StreamSender, TlsFiles,
 };
@@ -77,7 +77,8 @@ fn message<Message: DeserializeOwned>(payload: &[u8]) -> Message {
     codec::decode_start(payload).expect("decodes").0
 }
 
-/// The only vault of France. It does not know the calls that its script leaves unanswered.
+/// The only vault of France. Unless its script says otherwise, it has no later keys, thefts or
+/// retention, and refuses every other call.
 struct MockVault {
     address: String,
     script: Mutex<Box<Script>>,
@@ -107,6 +108,16 @@ impl MockVault {
     }
 }
 
+fn default_answer(procedure: Procedure) -> Answer {
+    match procedure {
+        Procedure::ReadPseudonymKeys => answer(&Vec::<ScheduledKey>::new()),
+        Procedure::ReadThefts => answer(&Vec::<DeclaredTheft>::new()),
+        Procedure::ReadRetention => answer(&None::<RetentionTerms>),
+        Procedure::ReadClock => answer(&clock::now()),
+        _ => Err(unknown_operation(procedure)),
+    }
+}
+
 fn on_the_wire(refusal: &Refusal) -> bailiwick_transport::Refusal {
     bailiwick_transport::Refusal::new(1, codec::encode(refusal).expect("encodes"))
 }
@@ -123,7 +134,7 @@ impl Handler for MockVault {
             answer(&self.directory())
         } else {
             let mut script = self.script.lock().expect("not poisoned");
-            script(procedure, &payload).unwrap_or_else(|| Err(unknown_operation(procedure)))
+            script(procedure, &payload).unwrap_or_else(|| default_answer(procedure))
         };
         Box::pin(std::future::ready(
             reply.map_err(|refusal| on_the_wire(&refusal)),
@@ -200,50 +211,6 @@ impl Rig {
             .end_numbers(Some(&backend), inputs, OverBudget::Refuse);
         Ok(Box::pin(ended).await)
     }
-}
-
-#[tokio::test]
-async fn a_vault_that_knows_only_minutes_gets_no_ending_that_names_a_number() -> anyhow::Result<()>
-{
-    let (sender, received) = std::sync::mpsc::channel();
-    let rig = Rig::start(move |procedure, payload| {
-        (procedure == Procedure::EndNumbers).then(|| {
-            let EndNumbers { endings, .. } = message(payload);
-            sender.send(endings).expect("the test is running");
-            answer(&vec![EndingOutcome::Ended, EndingOutcome::Repeated])
-        })
-    })
-    .await?;
-
-    let at = clock::now();
-    let results = rig.end(at, &[("account-1", ""), ("account-2", "")]).await?;
-    let statuses: Vec<_> = results.iter().map(|result| result.status).collect();
-    assert_eq!(
-        statuses,
-        [RecordStatus::Stored, RecordStatus::Duplicate],
-        "{results:?}"
-    );
-
-    let key = &rig.edge.custodies[&france()].pseudonym_key;
-    let expected = ["account-1", "account-2"].map(|account| (pseudonym(key, account), at.minute()));
-    assert_eq!(received.try_recv()?, expected);
-
-    // That vault would end whichever number the second account has.
-    let named = [
-        ("account-1", ""),
-        ("account-2", r#","number":"+33612345678""#),
-    ];
-    let reason = "these endings cannot be stored until all vaults are upgraded";
-    let error = FieldError::new("record", FieldErrorCode::ShardRefused, reason);
-    let outcomes: Vec<_> = rig
-        .end(at, &named)
-        .await?
-        .into_iter()
-        .map(|result| (result.status, result.error))
-        .collect();
-    assert_eq!(outcomes, vec![(RecordStatus::Unknown, Some(error)); 2]);
-    assert_eq!(received.try_iter().count(), 0);
-    Ok(())
 }
 
 #[tokio::test]

@@ -130,10 +130,7 @@ pub(super) async fn follow(current: Arc<Current<Edge>>) {
 /// Adds one jurisdiction's stolen backends to the list, without waiting for any other jurisdiction.
 /// Returns whether it answered.
 async fn ask(edge: &Edge, jurisdiction: Jurisdiction) -> bool {
-    match exchange(edge, ShardId::home(jurisdiction)).await {
-        Ok(()) | Err(SendError::TooOld(_)) => true,
-        Err(_) => false,
-    }
+    exchange(edge, ShardId::home(jurisdiction)).await.is_ok()
 }
 
 async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
@@ -149,7 +146,7 @@ async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
         }
     };
 
-    // Vaults of earlier releases fail the further calls.
+    // The thefts must count even if a further call fails.
     learn(&[]);
     if !thefts.is_empty() {
         let call = calls::READ_THEFT_DECLARATIONS;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bailiwick_api::cluster::ClusterDescription;
-use bailiwick_client::{SendError, calls};
+use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
 use bailiwick_locks::lock;
@@ -139,12 +139,8 @@ impl Edge {
 
         let mut times = Vec::new();
         while let Some(answer) = answers.next().await {
-            match answer {
-                Ok(time) => times.push(time),
-                // A vault of an earlier release cannot contradict the edge.
-                Err(SendError::TooOld(_)) => times.push(clock::now()),
-                Err(_) => continue,
-            }
+            let Ok(time) = answer else { continue };
+            times.push(time);
 
             if let Some(time) = majority_time(&mut times, voters.len()) {
                 return Some(time);

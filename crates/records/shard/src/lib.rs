@@ -100,4 +100,4 @@ pub use requests::{office_queue, queue};
 pub use retention::RetentionView;
 pub use signatures::{HomeProof, Proof, SignedHold};
 pub use state::tables::{LARGE_LOOKED_UP, LARGE_QUEUES, LARGE_SCANNED};
-pub use version::{CommandVersion, Feature, TOMBSTONES_SINCE};
+pub use version::{CommandVersion, Feature};

@@ -15,13 +15,6 @@ pub use crate::command_version::CommandVersion;
 pub use crate::compat::Feature;
 pub use crate::compat::adopted::{adopted, too_new};
 
-/// The version of [`Feature::SignedCommands`].
-pub const SIGNED_COMMANDS: CommandVersion = Feature::SignedCommands.version();
-/// The version of [`Feature::Tombstones`].
-pub const TOMBSTONES_SINCE: CommandVersion = Feature::Tombstones.version();
-/// The version of [`Feature::HomeProofs`].
-pub const HOME_PROOFS_SINCE: CommandVersion = Feature::HomeProofs.version();
-
 /// Returns the version of an encoded command for the directory or for a shard, or `None` if it does
 /// not decode.
 pub fn version_of(command: &[u8], of_directory: bool) -> Option<CommandVersion> {

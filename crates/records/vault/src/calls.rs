@@ -8,7 +8,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::{Call, SignedCall};
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
 use bailiwick_envelope::residency::Residency;
-use bailiwick_envelope::retraction::{RecordFilter, RetractedCount, Retraction, RetractionState};
+use bailiwick_envelope::retraction::{RecordFilter, Retraction, RetractionState};
 use bailiwick_envelope::retraction_review::{Protection, RetractionSize};
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_shard::query::ProtectedLines;
@@ -26,9 +26,6 @@ pub const READ_REPLICAS: Call<(), Vec<ReplicaComparison>> = Call::new(Procedure:
 /// The call of [`Procedure::CopyLayout`].
 pub(crate) const COPY_LAYOUT: Call<(ShardId, CopiedLayout), Accepted> =
     Call::new(Procedure::CopyLayout);
-/// The call of [`Procedure::CountRetracted`].
-pub(crate) const COUNT_RETRACTED: Call<(ShardId, Retraction), RetractedCount> =
-    Call::new(Procedure::CountRetracted);
 /// The call of [`Procedure::MeasureRetraction`].
 pub(crate) const MEASURE_RETRACTION: Call<
     (ShardId, Retraction, BTreeSet<SubjectPseudonym>),

@@ -11,7 +11,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::erasure::RecordErasure;
 use bailiwick_api::log::SignContinuation;
-use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SignCertificate};
+use bailiwick_api::session::{AcknowledgeSession, OfferKeys, SearchSupport, SignCertificate};
 use bailiwick_client::calls::{self, Call, SignedCall};
 use bailiwick_daemon::packed_evidence::READ_PACKED_EVIDENCE;
 use bailiwick_daemon::{clock, publishing};
@@ -31,9 +31,8 @@ use tokio::time::Instant;
 use super::Vault;
 use super::access::root::COPY_SIGNERS;
 use super::calls::{
-    CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, COPY_RETRACTION, COUNT_RETRACTED,
-    FIND_PROTECTION, FOLLOW_RESIDENCY, MEASURE_RETRACTION, READ_REPLICAS, READ_RESIDENCY,
-    REPORT_GROUPS,
+    CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, COPY_RETRACTION, FIND_PROTECTION,
+    FOLLOW_RESIDENCY, MEASURE_RETRACTION, READ_REPLICAS, READ_RESIDENCY, REPORT_GROUPS,
 };
 use super::cluster::services::check_report_size;
 use super::confirmation::REPEAT_READING;
@@ -50,6 +49,12 @@ const REFUSED: u16 = 1;
 fn refuse(refusal: &Refusal) -> bailiwick_transport::Refusal {
     let message = codec::encode(refusal).unwrap_or_default();
     bailiwick_transport::Refusal::new(REFUSED, message)
+}
+
+/// Returns the refusal of a call that only programs before release 1.7.0 need. It is no rejection,
+/// because the oldest edges would then tell their backends to drop the records.
+fn outdated_caller() -> Refusal {
+    Refusal::NotFound("support for programs before release 1.7.0".to_owned())
 }
 
 /// Returns the reply of the handler whose call has this procedure, if there is one. Each line names
@@ -114,6 +119,7 @@ impl Vault {
         procedure: Procedure,
         payload: &Bytes,
     ) -> Result<Bytes, Refusal> {
+        self.versions.check_caller(peer.role, procedure)?;
         let call = &CallContext {
             peer,
             procedure,
@@ -129,9 +135,7 @@ impl Vault {
         if peer.role == PeerRole::Vault && procedure == COPY_SIGNERS.procedure() {
             return answer(COPY_SIGNERS, payload, |m| self.copy_signers(peer, m)).await;
         }
-        if procedure == calls::REPORT_SERVICE.procedure()
-            || procedure == calls::REPORT_HEALTH.procedure()
-        {
+        if procedure == calls::REPORT_HEALTH.procedure() {
             check_report_size(peer, payload)?;
         }
 
@@ -154,7 +158,6 @@ impl Vault {
             answer(calls::READ_THEFT_DECLARATIONS, |m| self.read_theft_declarations(m));
             answer(calls::REPORT_BACKENDS, |m| ready(self.report_backends(m)));
             answer(calls::PREVIEW_THEFT, |m| self.preview_theft(m));
-            answer(calls::ENTER_RETRACTION, |m| self.enter_retraction(call, m));
             answer(calls::DECIDE_RETRACTION, |m| self.decide_retraction(call, m));
             answer(calls::ENTER_NAMED_RETRACTION, |m| self.enter_named_retraction(call, m));
             answer(calls::REVIEW_RETRACTION, |m| self.review_retraction(peer, m));
@@ -176,7 +179,6 @@ impl Vault {
             answer(calls::NAME_VOTERS, |m| self.name_voters(peer, m));
             reply(calls::READ_FOLLOWERS, || ready(Ok(self.read_followers())));
             reply(calls::READ_VERSIONS, || self.read_versions());
-            answer(calls::REPORT_SERVICE, |m| ready(self.report_service(peer, m.into())));
             answer(calls::REPORT_HEALTH, |m| ready(self.report_service(peer, m.into())));
             answer(READ_HEALTH, |m| ready(block_in_place(|| self.observe(m))));
             reply(calls::READ_SERVICES, || ready(self.read_services()));
@@ -204,11 +206,6 @@ impl Vault {
             answer(calls::MEND_REPLICA, |m| self.mend_replica(m));
             answer(REPEAT_READING, |m| self.repeat_reading(peer, m));
             answer(calls::OPEN_SESSION, |m| self.open_session(call, m));
-            answer(calls::APPEND_BLOCK, |m| self.append_block(call, m));
-            answer(calls::APPEND_RECORDS, |m| self.append_records(call, m));
-            answer(calls::APPEND_SEARCHABLE, |m| self.append_searchable(call, m));
-            answer(calls::APPEND_NUMBERS, |m| self.append_numbers(call, m));
-            answer(calls::APPEND_RANKED, |m| self.append_ranked(call, m));
             answer(calls::FIND_NUMBERS, |m| self.find_numbers(m));
             answer(calls::FIND_ENDABLE, |m| self.find_endable(m));
             answer_signed(calls::KEEP_ENDINGS, |m, p| self.keep_endings(call, m, p));
@@ -219,8 +216,6 @@ impl Vault {
             answer(calls::READ_PART_DOUBTS, |m| self.read_part_doubts(peer, m));
             answer_signed(calls::REPORT_ENDINGS, |m, p| self.report_endings(call, m, p));
             answer_signed(calls::DELETE_ACCOUNT_AT, |m, p| self.delete_account_at(call, m, p));
-            answer_signed(calls::END_NUMBERS, |m, p| self.end_numbers(call, m, p));
-            answer_signed(calls::DELETE_ACCOUNT, |m, p| self.unless_grown(m.shard, self.delete_account(call, m, p)));
             answer(calls::READ_ACCOUNT_DELETIONS, |m| self.read_account_deletions(name, m));
             answer(calls::READ_EARLIER_DELETIONS, |m| EarlierOwners(self).read_earlier_deletions(name, m));
             answer(calls::HAS_EARLIER_OWNER, |m| EarlierOwners(self).has_earlier_owner(peer, m));
@@ -228,7 +223,7 @@ impl Vault {
             answer(calls::READ_KEPT_BY_POLICY, |m| self.read_kept_by_policy(name, m));
             answer(calls::READ_RETENTION, |m| self.read_retention(m));
             answer(calls::READ_LOG_TIME, |m| self.read_log_time(m));
-            answer(calls::SEARCH_SUPPORT, |m| self.read_search_support(m));
+            answer(calls::SEARCH_SUPPORT, |_| ready(Ok(SearchSupport { is_supported: true })));
             answer(calls::DETAIL_SUPPORT, |m| self.read_detail_support(m));
             answer(calls::SESSION_STATUS, |m| self.read_session(m));
             answer(calls::ACKNOWLEDGE_SESSION, |m| self.acknowledge_session(call, m));
@@ -314,14 +309,12 @@ impl Vault {
             answer(calls::PUT_PARTIAL, |m| self.put_partial(peer, m));
             answer(calls::READ_PARTIALS, |m| self.read_plain_partials(name, m));
             answer(calls::READ_EXTENDED_PARTIALS, |m| self.read_partials(name, m));
-            answer(calls::READ_CIPHERTEXT, |m| self.unless_grown(m.shard, self.read_ciphertext(name, m)));
             answer(calls::READ_SESSION_HEADERS, |m| self.read_session_headers(name, m));
             answer(calls::READ_PART_GAPS, |m| self.read_part_gaps(peer, m));
             answer(calls::READ_SEARCH_GAPS, |m| self.read_search_gaps(m));
             answer(calls::READ_NUMBER_SPANS, |m| self.read_number_spans(name, m));
             answer(calls::READ_NUMBER_ENDS, |m| self.read_number_ends(name, m));
             answer(calls::READ_NUMBER_LINKS, |m| self.read_number_links(name, m));
-            answer(calls::FIND_RECORDS, |m| self.find_records(name, m));
             answer(calls::FIND_RECORD_PAGE, |m| self.find_record_page(name, m));
             answer(calls::READ_WHOLE_RECORDS, |m| self.read_whole_records(name, m));
             answer(calls::FREEZE_PART, |m| self.freeze_part(peer, m, None));
@@ -331,7 +324,6 @@ impl Vault {
             answer(calls::READ_LAYOUT, |m| self.read_layout(m));
             answer(COPY_LAYOUT, |m| self.copy_layout(peer, m));
             answer(COPY_RETRACTION, |m| self.copy_retraction(peer, m));
-            answer(COUNT_RETRACTED, |m| self.count_retracted(peer, m));
             answer(MEASURE_RETRACTION, |m| self.measure_retraction(peer, m));
             answer(FIND_PROTECTION, |m| self.find_protection(peer, m));
             answer(calls::MIRROR_HOME, |m| self.mirror_home(peer, m));
@@ -343,7 +335,11 @@ impl Vault {
             answer(calls::LOG_ANSWER, |m| self.log_answer(call, m));
         }
 
-        Err(calls::unknown_operation(procedure))
+        match procedure {
+            // Today this operation is only a stream.
+            Procedure::AppendRecords => Err(outdated_caller()),
+            _ => Err(calls::unknown_operation(procedure)),
+        }
     }
 
     async fn acknowledge_session(
@@ -471,6 +467,10 @@ impl Handler for Vault {
                 refuse(&refusal)
             })
         })
+    }
+
+    fn retired_refusal(&self) -> Option<bailiwick_transport::Refusal> {
+        Some(refuse(&outdated_caller()))
     }
 
     fn stream(

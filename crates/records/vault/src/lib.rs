@@ -34,7 +34,6 @@ pub mod archive;
 pub mod backup;
 pub mod calls;
 mod cluster;
-mod compat;
 mod confirmation;
 mod cosigning;
 mod cross_checks;

@@ -52,12 +52,7 @@ impl CallContext<'_> {
         let payload = match self.procedure {
             // Hash only the start of a block. The shard recognises a repeated block by its session
             // and manifest, so hashing every record again would be wasted.
-            Procedure::AppendBlocks
-            | Procedure::AppendBlock
-            | Procedure::AppendRecords
-            | Procedure::AppendSearchable
-            | Procedure::AppendRanked
-            | Procedure::AppendNumbers => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
+            Procedure::AppendBlocks => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
             _ => self.payload,
         };
 

@@ -195,13 +195,13 @@ async fn store_damaged_login(cluster: &Running, account: &str) -> anyhow::Result
     let edge = ActingEdge::of(cluster, now).await?;
     let mut message = edge.open(now).await?.seal(&[record], now)?;
 
-    let mut block = SealedBlock::from_wire(&message.block)?;
+    let mut block = SealedBlock::from_wire(&message.blocks[0].wire)?;
     block.records[0].ciphertext[0] ^= 1;
     block.manifest.root = block_root(&block.place(home(), &name(EDGE)), &block.records);
     block.signature = block
         .manifest
         .sign(&read_signing_key(&cluster.stage.layout.key(EDGE))?);
-    message.block = block.to_wire().into();
+    message.blocks[0].wire = block.to_wire().into();
     edge.append(&message).await
 }
 

@@ -198,8 +198,7 @@ shapes! {
     /// The kinds of statement and decision that a person can sign with a passkey.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub struct SignerDetail {
-        /// Whether every vault supports passkey signatures for these. Until then, people sign with
-        /// their key files.
+        /// Always true. A console of release 1.7.0 offers no passkey signatures without it.
         pub ready: bool,
         /// The person's seat on the rights panel.
         #[serde(default, skip_serializing_if = "Option::is_none")]

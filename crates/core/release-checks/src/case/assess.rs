@@ -150,12 +150,6 @@ impl Judgement {
         }
     }
 
-    /// Removes the terms about notifications, which vaults of earlier builds cannot decode.
-    pub fn without_notice(self) -> Self {
-        let notice = NoticeTerms::default();
-        Self { notice, ..self }
-    }
-
     /// Sets the time until which the order is secret.
     pub fn with_secrecy(self, secret_until: Option<Timestamp>) -> Self {
         let notice = NoticeTerms {

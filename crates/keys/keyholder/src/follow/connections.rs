@@ -13,7 +13,7 @@ use arc_swap::ArcSwap;
 use bailiwick_api::Refusal;
 use bailiwick_api::approver::Attend;
 use bailiwick_api::cluster::ClusterDescription;
-use bailiwick_api::session::{CertificateList, Certificates, ListCertificates, ReadCertificates};
+use bailiwick_api::session::{CertificateList, ListCertificates};
 use bailiwick_calls::calls::{self, Call};
 use bailiwick_transport::limits::STREAMS_PER_CONNECTION;
 use bailiwick_transport::{
@@ -389,8 +389,7 @@ impl Link {
     }
 
     /// Sends an optional message to the leader, without waiting for the answer. Errors are ignored,
-    /// because a vault of an earlier build does not know the message, and a vault that is not the
-    /// leader reports that on the stream.
+    /// because a vault that is not the leader reports that on the stream.
     pub(crate) fn notify_leader<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         call: Call<Request, Reply>,
@@ -428,8 +427,7 @@ impl Link {
         call.decode_reply(&reply).map_err(|_| LinkError::Malformed)
     }
 
-    /// Fetches one page of a jurisdiction's key certificates, starting after the number `after`. A
-    /// vault of an earlier build does not support paging, and returns them all at once.
+    /// Fetches one page of a jurisdiction's key certificates, starting after the number `after`.
     ///
     /// # Errors
     /// [`LinkError`].
@@ -439,18 +437,7 @@ impl Link {
         after: u32,
     ) -> Result<CertificateList, LinkError> {
         let message = ListCertificates { shard, after };
-        match self.call(calls::LIST_CERTIFICATES, &message).await {
-            Err(LinkError::NotServed) => {}
-            result => return result,
-        }
-        let message = ReadCertificates { shard };
-        let read: Certificates = self.call(calls::READ_CERTIFICATE, &message).await?;
-        Ok(CertificateList {
-            valid: read.valid,
-            checkpoint: read.checkpoint,
-            last: after,
-            more: false,
-        })
+        self.call(calls::LIST_CERTIFICATES, &message).await
     }
 }
 

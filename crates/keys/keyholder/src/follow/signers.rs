@@ -83,21 +83,21 @@ impl LeaderConnection<'_> {
     }
 }
 
-/// Sends the list with its extensions. Vaults of earlier releases get it without them.
+/// Sends the list, with its extensions if it has any.
 async fn publish(
     link: &Link,
     shard: ShardId,
     plain: SignerRoster,
     extended: Option<ExtendedRoster>,
 ) -> Result<Accepted, LinkError> {
-    if let Some(extended) = extended {
-        let call = calls::PUBLISH_EXTENDED_SIGNERS;
-        match link.call(call, &(shard, extended)).await {
-            Err(LinkError::NotServed) => {}
-            Err(LinkError::Refused(refusal)) if call.is_too_old(&refusal) => {}
-            result => return result,
+    match extended {
+        Some(extended) => {
+            link.call(calls::PUBLISH_EXTENDED_SIGNERS, &(shard, extended))
+                .await
+        }
+        None => {
+            link.call(calls::PUBLISH_SIGNERS, &(shard, vec![plain]))
+                .await
         }
     }
-    link.call(calls::PUBLISH_SIGNERS, &(shard, vec![plain]))
-        .await
 }

@@ -179,11 +179,7 @@ impl Erasures {
 
     /// Fetches the declared thefts from the leader.
     async fn read_thefts(&self, link: &Link) -> Result<Vec<DeclaredTheft>, LinkError> {
-        match link.call(calls::READ_THEFTS, &self.member.shard).await {
-            // A vault of an earlier release knows no thefts, and lists no numbers because of one.
-            Err(LinkError::Refused(_) | LinkError::NotServed) => Ok(Vec::new()),
-            thefts => thefts,
-        }
+        link.call(calls::READ_THEFTS, &self.member.shard).await
     }
 
     /// Returns whether the log has this approver's statement that it keeps these capsules, and the

@@ -28,7 +28,7 @@ use crate::follow::member::Member;
 /// The time after which the reserve is compared with the vaults' copy again, which a restore may
 /// have set back.
 const COMPARE_AGAIN: Duration = Duration::from_secs(3600);
-/// The delay after a failed attempt. Every attempt fails until all vaults are upgraded.
+/// The delay after a failed attempt.
 const TRY_AGAIN: Duration = Duration::from_secs(10);
 
 /// What the follower remembers between two renewals of its reserve.

@@ -7,10 +7,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::order::{Assess, ReadFiles, ReadOrder};
 use bailiwick_api::request::ReadRequest;
-use bailiwick_calls::calls;
+use bailiwick_calls::calls::{self, VaultRefusal};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
@@ -27,7 +26,7 @@ use bailiwick_release_checks::{
     ReleaseRefusal, SubjectRefusal, SubjectsConfirmed,
 };
 use bailiwick_types::seal::SealFailure;
-use bailiwick_types::{RejectionCode, RequestId, SelectionId, Timestamp};
+use bailiwick_types::{RequestId, SelectionId, Timestamp};
 
 use crate::follow::connections::{Link, LinkError};
 use crate::follow::jurisdiction_follower::{
@@ -237,8 +236,7 @@ impl Orders {
         }
     }
 
-    /// Signs and logs an assessment. While some vaults run an earlier build, the notice details
-    /// that they cannot read are left out, so that the request need not wait for the upgrade.
+    /// Signs and logs an assessment.
     async fn post_assessment(
         &self,
         link: &Link,
@@ -255,13 +253,7 @@ impl Orders {
             _ => judgement,
         };
 
-        let mut posted = self.sign_and_post(link, &judgement, order_copy.turn).await;
-        if let Err(LinkError::Refused(Refusal::Rejected { code, .. })) = &posted
-            && *code == RejectionCode::UpgradeFirst
-        {
-            let readable = judgement.without_notice();
-            posted = self.sign_and_post(link, &readable, order_copy.turn).await;
-        }
+        let posted = self.sign_and_post(link, &judgement, order_copy.turn).await;
 
         tolerate_refusal(self.member.shard, "an assessment", posted)
     }
@@ -476,11 +468,7 @@ impl Orders {
     ) -> Result<Vec<SealedFile>, LinkError> {
         let shard = self.member.shard;
         let read = ReadFiles { shard, request };
-        match link.call(calls::READ_FILES, &read).await {
-            // Vaults of earlier releases store no files.
-            Err(LinkError::NotServed) => Ok(Vec::new()),
-            files => files,
-        }
+        link.call(calls::READ_FILES, &read).await
     }
 
     fn case_sources<'a>(
@@ -530,7 +518,7 @@ impl Orders {
                 }
                 Err(LinkError::Refused(refusal)) if !refusal.is_transient() => {
                     let follower = connection.log();
-                    let is_missing = calls::READ_REQUEST.is_missing_item(&refusal);
+                    let is_missing = matches!((&refusal).into(), VaultRefusal::NotFound(_));
                     if !is_missing || !self.earlier.note_missing(follower, earlier) {
                         tracing::error!(shard = %self.member.shard, request = %earlier, %refusal, "cannot read an earlier request");
                     }

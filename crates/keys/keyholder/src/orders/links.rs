@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context;
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};
-use bailiwick_calls::{SendError, calls};
+use bailiwick_calls::calls;
 use bailiwick_daemon::review::links::LinkReport;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
@@ -69,10 +69,8 @@ impl OrderEvaluator<'_> {
             .iter()
             .map(|(_, record)| record.header.body.shard);
         for shard in shards.chain([home]).collect::<BTreeSet<_>>() {
-            match self.cluster.send(shard, calls::READ_THEFTS, &shard).await {
-                Err(SendError::TooOld(_)) => {}
-                reply => declared.extend(reply.context("cannot read the declared thefts")?),
-            }
+            let reply = self.cluster.send(shard, calls::READ_THEFTS, &shard).await;
+            declared.extend(reply.context("cannot read the declared thefts")?);
         }
 
         let has_hidden_theft = self.follower.has_hidden_theft(&declared);

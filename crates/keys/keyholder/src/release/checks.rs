@@ -4,7 +4,7 @@
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::ReadPart;
-use bailiwick_calls::calls;
+use bailiwick_calls::calls::{self, VaultRefusal};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
@@ -135,7 +135,7 @@ impl Releases {
                 if !refusal.is_transient() =>
             {
                 tracing::warn!(shard = %self.member.shard, %request, %refusal, "not shown");
-                let is_unknown = calls::READ_EVIDENCE.is_missing_item(&refusal);
+                let is_unknown = matches!((&refusal).into(), VaultRefusal::NotFound(_));
                 Ok(ReleaseEvent::Unreadable { is_unknown })
             }
             StepError::Follower(error) => Err(error),
@@ -354,7 +354,7 @@ impl Releases {
         Ok(())
     }
 
-    /// Asks a partition's leader for the declared thefts. A vault of an earlier release has none.
+    /// Asks a partition's leader for the declared thefts.
     async fn read_thefts(
         &mut self,
         link: &Link,
@@ -367,14 +367,10 @@ impl Releases {
             0 => link.call(call, &shard).await,
             _ => self.partitions.read(&approver, shard, call, &shard).await,
         };
-        match reply {
-            Ok(thefts) => Ok(thefts),
-            Err(LinkError::Refused(refusal)) if call.is_too_old(&refusal) => Ok(Vec::new()),
-            Err(error) => {
-                tracing::warn!(%shard, %error, "cannot read the declared thefts yet");
-                Err(StepError::Behind)
-            }
-        }
+        reply.map_err(|error| {
+            tracing::warn!(%shard, %error, "cannot read the declared thefts yet");
+            StepError::Behind
+        })
     }
 
     /// Fetches and verifies every label of the selection, page by page in each partition.

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::Refusal;
 use bailiwick_api::evidence::{AppendRelease, MemberAnswer, MemberAnswered};
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
@@ -443,8 +442,7 @@ impl Releases {
         }
     }
 
-    /// Sends a signed refusal to be logged. Falls back to the unsigned form for a vault of an
-    /// earlier build.
+    /// Sends a signed refusal to be logged.
     async fn post_refusal(
         &self,
         link: &Link,
@@ -454,17 +452,8 @@ impl Releases {
         let keys = self.member.approver.keys.lock().await;
         let signed = keys.refuse(request, self.member.seat, refusal, clock::now());
         drop(keys);
-        let plain = MemberAnswer::Refuse {
-            request,
-            role: signed.role,
-            slot: signed.slot,
-            reason: signed.reason.clone(),
-        };
         let signed = MemberAnswer::RefuseSigned(Box::new(signed));
-        let mut posted = self.send_member_answer(link, signed).await;
-        if let Err(LinkError::Refused(Refusal::Malformed(_))) = posted {
-            posted = self.send_member_answer(link, plain).await;
-        }
+        let posted = self.send_member_answer(link, signed).await;
         tolerate_refusal(self.member.shard, "a refusal", posted.map(|_| ()))
     }
 

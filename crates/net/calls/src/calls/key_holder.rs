@@ -27,7 +27,6 @@ calls! {
     // The cluster
     DIRECTORY = Directory: Call<(), cluster::ClusterDescription>;
     NAME_VOTERS = NameVoters: Call<approver::NameVoters, Accepted>;
-    REPORT_SERVICE = ReportService: Call<services::ServiceReport, services::ReportAnswer>;
     REPORT_HEALTH = ReportHealth: Call<services::TimedReport, services::ReportAnswer>;
 
     // Access and policy

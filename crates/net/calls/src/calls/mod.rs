@@ -18,7 +18,7 @@
 //! ```
 //!
 //! # What `NotFound` means
-//! [`Refusal::NotFound`] has several meanings, so never match on it. [`Call::explain`] returns a
+//! [`bailiwick_api::Refusal::NotFound`] has several meanings, so never match on it. Convert it to a
 //! [`VaultRefusal`], which has a variant for each.
 
 /// Declares the calls, each as `CONSTANT = Procedure: Call<Request, Reply>`.
@@ -34,13 +34,13 @@ macro_rules! calls {
 
 mod key_holder;
 mod refusal;
+mod refusal_texts;
 #[cfg(feature = "full")]
 mod table;
 
 use std::fmt;
 use std::marker::PhantomData;
 
-use bailiwick_api::Refusal;
 #[cfg(feature = "full")]
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_transport::Procedure;
@@ -54,9 +54,8 @@ pub use refusal::VaultRefusal;
 #[cfg(feature = "full")]
 pub use table::*;
 
-use crate::compat::refusals;
-pub(crate) use crate::compat::refusals::unknown_code;
-pub use crate::compat::refusals::{missing_group, unknown_operation};
+pub(crate) use refusal_texts::unknown_code;
+pub use refusal_texts::{missing_group, unknown_operation};
 
 /// An operation of a vault, with the types of its request and reply.
 pub struct Call<Request, Reply> {
@@ -76,26 +75,6 @@ impl<Request, Reply> Call<Request, Reply> {
     /// Returns the operation that is called.
     pub const fn procedure(self) -> Procedure {
         self.procedure
-    }
-
-    /// Returns the refusal that a vault sends while another vault is too old for this call.
-    pub fn too_old(self) -> Refusal {
-        refusals::too_old(self.procedure)
-    }
-
-    /// Returns what a refusal of this call means.
-    pub fn explain(self, refusal: &Refusal) -> VaultRefusal {
-        refusals::read(refusal, Some(self.procedure))
-    }
-
-    /// Returns whether a refusal of this call says that a vault is too old for it.
-    pub fn is_too_old(self, refusal: &Refusal) -> bool {
-        matches!(self.explain(refusal), VaultRefusal::TooOld { .. })
-    }
-
-    /// Returns whether a refusal of this call says that the requested item does not exist.
-    pub fn is_missing_item(self, refusal: &Refusal) -> bool {
-        matches!(self.explain(refusal), VaultRefusal::NotFound(_))
     }
 }
 

@@ -2,12 +2,8 @@
 
 use bailiwick_api::Refusal;
 
-/// The meaning of a vault's refusal. It succeeds [`Refusal`], which is released and so cannot get
-/// further variants. The two types convert to each other with `From`, and vaults send the released
-/// one.
-///
-/// Use [`super::Call::explain`] if the call is known, because some calls have their own way to say
-/// that a vault is too old.
+/// The meaning of a vault's refusal. Vaults send a [`Refusal`], and the two types convert to each
+/// other with `From`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum VaultRefusal {

@@ -59,7 +59,6 @@ calls! {
     DECLARE_THEFT = DeclareTheft: SignedCall<(ShardId, Theft), bool>;
     READ_THEFT_DECLARATIONS = ReadTheftDeclarations: Call<ShardId, Vec<TheftDeclaration>>;
     REPORT_BACKENDS = ReportBackends: Call<(ShardId, Vec<Name>), Accepted>;
-    ENTER_RETRACTION = EnterRetraction: Call<(ShardId, Retraction), RetractionState>;
     DECIDE_RETRACTION = DecideRetraction: Call<(ShardId, SignedHoldDecision), RetractionState>;
     ENTER_NAMED_RETRACTION = EnterNamedRetraction: Call<(ShardId, Retraction, BTreeSet<SubjectPseudonym>), RetractionState>;
     REVIEW_RETRACTION = ReviewRetraction: Call<(ShardId, Digest, Option<SignedHoldDecision>), RetractionReview>;
@@ -84,12 +83,6 @@ calls! {
     SESSION_STATUS = SessionStatus: Call<session::ReadSession, session::SessionState>;
     CONFIRM_SESSION = ConfirmSession: Call<session::ConfirmSession, session::HeldSession>;
     APPEND_BLOCKS = AppendBlocks: Call<blocks::AppendBlocks, Vec<blocks::BlockResult>>;
-    APPEND_BLOCK = AppendBlock: Call<session::AppendBlock, session::BlockStored>;
-    APPEND_RECORDS = AppendRecords: Call<session::AppendRecords, session::RecordsStored>;
-    APPEND_SEARCHABLE = AppendSearchable: Call<session::AppendSearchable, session::RecordsStored>;
-    APPEND_NUMBERS = AppendNumbers: Call<numbers::AppendNumbers, session::RecordsStored>;
-    END_NUMBERS = EndNumbers: SignedCall<numbers::EndNumbers, Vec<numbers::EndingOutcome>>;
-    APPEND_RANKED = AppendRanked: Call<numbers::AppendRanked, session::RecordsStored>;
     REPORT_ENDINGS = ReportEndings: SignedCall<numbers::ReportEndings, Vec<numbers::EndingReceipt>>;
     FIND_NUMBERS = FindNumbers: Call<numbers::FindNumbers, Vec<bool>>;
     KEEP_ENDINGS = KeepEndings:
@@ -113,7 +106,6 @@ calls! {
 
     // Retention
     READ_RETENTION = ReadRetention: Call<session::ReadRetention, Option<RetentionTerms>>;
-    DELETE_ACCOUNT = DeleteAccount: SignedCall<account::DeleteAccount, Option<Timestamp>>;
     READ_ACCOUNT_DELETIONS = ReadAccountDeletions:
         Call<account::ReadAccountDeletions, Vec<account::AccountDeletions>>;
     READ_EARLIER_DELETIONS = ReadEarlierDeletions: Call<order::ReadOrder, Vec<(SubjectPseudonym, Minute)>>;
@@ -167,9 +159,7 @@ calls! {
         Call<evidence::ConfirmSelection, evidence::FrozenSelection>;
     READ_EXTENDED_PARTIALS = ReadExtendedPartials: Call<evidence::ReadPartials, evidence::Partials>;
     READ_PARTIALS = ReadPartials: Call<evidence::ReadPartials, evidence::Partials>;
-    READ_CIPHERTEXT = ReadCiphertext: Call<evidence::ReadCiphertext, evidence::Ciphertexts>;
     READ_SESSION_HEADERS = ReadSessionHeaders: Call<evidence::ReadEvidence, Vec<SessionHeader>>;
-    FIND_RECORDS = FindRecords: Call<search::FindRecords, search::FoundRecords>;
     FIND_RECORD_PAGE = FindRecordPage: Call<search::FindRecordPage, search::FoundRecords>;
     READ_WHOLE_RECORDS = ReadWholeRecords: Call<evidence::ReadCiphertext, evidence::Ciphertexts>;
     READ_PART_GAPS = ReadPartGaps: Call<search::ReadPartGaps, Vec<SearchGap>>;

@@ -20,23 +20,13 @@ use tokio::time::{Instant, timeout_at};
 
 #[cfg(feature = "full")]
 use super::{CallFailure, Cluster, SendError, decode_reply};
-#[cfg(feature = "full")]
-use crate::calls;
 use crate::lock;
-
-/// How long to remember that a vault was too old for lists of blocks. Asking each time would send
-/// every block twice during an upgrade.
-#[cfg(feature = "full")]
-const TOO_OLD_FOR: Duration = Duration::from_secs(5);
 
 /// The calls that are about to be sent.
 #[derive(Default)]
 pub(super) struct Outbox {
     /// The waiting calls, by the name of their vault.
     waiting: Mutex<BTreeMap<Name, Vec<WaitingCall>>>,
-    /// The time and the text of the last refusal by a vault that was too old.
-    #[cfg(feature = "full")]
-    too_old: Mutex<Option<(Instant, String)>>,
 }
 
 /// A call in the outbox. Dropping it tells its caller to send it alone.
@@ -58,20 +48,7 @@ impl Cluster {
         &self,
         message: &AppendBlocks,
     ) -> Result<(Name, Vec<BlockResult>), SendError> {
-        let too_old = &self.inner.outbox.too_old;
-        if let Some((at, text)) = &*lock(too_old)
-            && at.elapsed() < TOO_OLD_FOR
-        {
-            return Err(SendError::TooOld(text.clone()));
-        }
-        let error = match self.call_with_blocks(message).await {
-            Ok(answer) => return Ok(answer),
-            Err(failure) => SendError::new(calls::APPEND_BLOCKS, failure),
-        };
-        if let SendError::TooOld(text) = &error {
-            *lock(too_old) = Some((Instant::now(), text.clone()));
-        }
-        Err(error)
+        self.call_with_blocks(message).await.map_err(SendError::new)
     }
 
     async fn call_with_blocks(
@@ -169,7 +146,7 @@ async fn send_shared(connection: Connection, calls: Vec<WaitingCall>) {
 
     let mut calls: Vec<Option<WaitingCall>> = calls.into_iter().map(Some).collect();
     let error = match timeout_at(until, exchange(&connection, header.into(), &mut calls)).await {
-        // Nothing has run, for example because the vault is too old or has too many streams.
+        // Nothing has run, for example because the vault has too many streams.
         Ok(Err(error)) if !error.outcome_unknown() => return,
         Ok(Err(error)) => error,
         // A call that has no reply by the end of the stream may still have been carried out.

@@ -33,13 +33,13 @@ pub enum SendError {
 }
 
 impl SendError {
-    /// Sorts a failure of `call` by what it means for that call.
+    /// Sorts a failure by what it means.
     #[doc(hidden)]
-    pub fn new<Request, Reply>(call: Call<Request, Reply>, failure: CallFailure) -> Self {
+    pub fn new(failure: CallFailure) -> Self {
         let CallFailure::Refused(refusal) = &failure else {
             return Self::Failed(failure);
         };
-        match call.explain(refusal) {
+        match VaultRefusal::from(refusal) {
             VaultRefusal::TooOld { lacking } => Self::TooOld(lacking),
             VaultRefusal::NotFound(item) => Self::NotFound(item),
             _ => Self::Failed(failure),
@@ -79,7 +79,7 @@ impl Cluster {
         request: &Request,
     ) -> BoxFuture<'a, Result<Reply, SendError>> {
         let reply = self.ask_shard(shard, call, request);
-        Box::pin(reply.map_err(move |failure| SendError::new(call, failure)))
+        Box::pin(reply.map_err(SendError::new))
     }
 
     /// Sends a call to one node by its address, once.
@@ -114,7 +114,7 @@ impl Cluster {
                 .await?;
             decode_reply(procedure, &reply)
         };
-        Box::pin(reply.map_err(move |failure| SendError::new(call, failure)))
+        Box::pin(reply.map_err(SendError::new))
     }
 
     /// Works like [`Cluster::send`], but returns a [`CallFailure`].

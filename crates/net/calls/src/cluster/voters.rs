@@ -8,13 +8,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_types::{Identity, Jurisdiction, Name, Region, ShardId};
+use bailiwick_types::{Identity, Jurisdiction, Name, Region};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::{ATTEMPT_TIMEOUT, CONNECT, Cluster, SendError, decode_reply, encode_request};
+use super::{CONNECT, Cluster, SendError, decode_reply, encode_request};
 #[cfg(feature = "full")]
 use crate::TrustFile;
 use crate::calls::Call;
@@ -60,20 +60,6 @@ impl Cluster {
         lock(&self.inner.voters).insert(jurisdiction, Voters { names, regions });
     }
 
-    /// Works like [`Cluster::send_to_node`], but only if that vault may get the shard's calls.
-    #[doc(hidden)]
-    pub async fn send_to_member<Request: Serialize, Reply: DeserializeOwned>(
-        &self,
-        shard: ShardId,
-        address: &str,
-        call: Call<Request, Reply>,
-        request: &Request,
-    ) -> Result<Reply, SendError> {
-        let jurisdictions = [shard.jurisdiction];
-        self.send_to_member_of(&jurisdictions, address, call, request, ATTEMPT_TIMEOUT)
-            .await
-    }
-
     /// Works like [`Cluster::send_to_node_within`], but only if that vault may get the calls of all
     /// these jurisdictions.
     #[doc(hidden)]
@@ -91,7 +77,7 @@ impl Cluster {
             .await
             .map_err(|error| error.into_failure(procedure, address))
             .and_then(|(_, reply)| decode_reply(procedure, &reply))
-            .map_err(|failure| SendError::new(call, failure))
+            .map_err(SendError::new)
     }
 
     /// Makes a call to every vault, and returns whether one whose certificate has one of these

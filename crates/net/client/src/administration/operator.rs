@@ -11,7 +11,9 @@ use bailiwick_api::numbers::CountExpiringNumbers;
 use bailiwick_api::placement::FolderReport;
 use bailiwick_api::request::Freeze;
 use bailiwick_api::services::Services;
-use bailiwick_api::session::{CallForKeys, CallForKeysReply, Certificates, ReadCertificates};
+use bailiwick_api::session::{
+    CallForKeys, CallForKeysReply, Certificates, ListCertificates, ReadCertificates,
+};
 use bailiwick_envelope::authorisation::Action;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::numbers::ExpiringNumbers;
@@ -25,7 +27,6 @@ use futures::future::BoxFuture;
 use super::fresh_key;
 use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::list_certificates;
 
 /// How often the voters are asked about a freeze, and the pause before each time. A follower
 /// applies it a moment after its leader.
@@ -279,7 +280,11 @@ impl Operator {
             let shard = ShardId::home(jurisdiction);
             let mut after = 0;
             loop {
-                let page = list_certificates(&self.cluster, shard, after).await?;
+                let message = ListCertificates { shard, after };
+                let page = self
+                    .cluster
+                    .ask_shard(shard, calls::LIST_CERTIFICATES, &message)
+                    .await?;
                 all.valid.extend(page.valid);
                 if !page.more || page.last <= after {
                     return Ok(all);
@@ -401,7 +406,7 @@ impl Operator {
     }
 
     /// Collects the services' reports from all vaults, and lists each service once. Returns `None`
-    /// if no vault answers, as is the case with vaults of earlier releases.
+    /// if no vault answers.
     pub fn services(&self) -> BoxFuture<'_, Option<Services>> {
         Box::pin(async move {
             let asked = self

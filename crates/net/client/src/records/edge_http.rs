@@ -125,7 +125,7 @@ impl EdgeClient {
     /// Checks 1 to 1,000 records without storing them, and returns how the edge would treat each.
     ///
     /// # Errors
-    /// [`EdgeFailure::Refused`] with status 404 from an edge of an earlier release.
+    /// As [`EdgeClient::put`].
     pub fn check<'a>(
         &'a self,
         records: &'a PutRecords,
@@ -144,7 +144,7 @@ impl EdgeClient {
     /// order. The same rows can be sent any number of times.
     ///
     /// # Errors
-    /// As [`EdgeClient::put`]; status 404 from an edge before release 1.6.0.
+    /// As [`EdgeClient::put`].
     pub fn put_numbers<'a>(
         &'a self,
         rows: &'a PutNumbers,
@@ -209,7 +209,7 @@ impl EdgeClient {
     /// for each, in order. The call can safely be sent again after any failure.
     ///
     /// # Errors
-    /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
+    /// As [`EdgeClient::put`].
     pub fn end_numbers<'a>(
         &'a self,
         endings: &'a bailiwick_api::edge::PutEndings,
@@ -228,7 +228,7 @@ impl EdgeClient {
     /// sent again later.
     ///
     /// # Errors
-    /// As [`EdgeClient::put`]; status 404 from an edge of an earlier release.
+    /// As [`EdgeClient::put`].
     pub fn delete_account<'a>(
         &'a self,
         deletion: &'a DeletionInput,

@@ -2,7 +2,9 @@
 //! in the cluster.
 
 pub(crate) mod append;
+pub(crate) mod blocks;
 pub(crate) mod claim;
+pub(crate) mod detail_support;
 pub mod edge_http;
 mod findings;
 pub(crate) mod high_water;
@@ -11,5 +13,4 @@ pub(crate) mod log_time;
 pub mod normalise;
 pub mod retention;
 pub mod sealing;
-pub(crate) mod token_support;
 pub(crate) mod unconfirmed;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
+use bailiwick_api::session::ReadRetention;
 use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::record::Plaintext;
 use bailiwick_envelope::schedule::DAY;
@@ -13,8 +14,8 @@ use futures::future::BoxFuture;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
+use crate::calls;
 use crate::cluster::Cluster;
-use crate::compat::read_retention;
 use crate::normalise::NormalisedRecord;
 
 /// How long the retention terms are cached before the vaults are asked again.
@@ -49,7 +50,6 @@ impl RetentionCache {
     /// Returns the retention terms in force, or the last known terms if no vault answers.
     ///
     /// Returns `None` if the policy sets no retention time, or if no vault has ever answered.
-    /// Vaults of earlier releases do not answer this call.
     pub fn terms(&self) -> BoxFuture<'_, Option<RetentionTerms>> {
         Box::pin(async move { self.answer().await.flatten() })
     }
@@ -61,7 +61,8 @@ impl RetentionCache {
             let mut known = self.known.lock().await;
             if known.1.is_none_or(|asked| asked.elapsed() >= CACHED_FOR) {
                 let shard = ShardId::home(self.jurisdiction);
-                let terms = read_retention(&self.cluster, shard, known.0.flatten());
+                let message = ReadRetention { shard };
+                let terms = self.cluster.send(shard, calls::READ_RETENTION, &message);
                 if let Ok(Ok(terms)) = timeout(TERMS_TIMEOUT, terms).await {
                     known.0 = Some(terms);
                 }

@@ -16,13 +16,12 @@
 //! tracked, because the caller sends their records again.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_api::session::{ConfirmSession, HeldSession};
 use bailiwick_envelope::block::BatchManifest;
-use bailiwick_transport::CallError;
 use bailiwick_types::limits::SESSION_GRACE;
 use bailiwick_types::{Digest, Name, RejectionCode, SessionId, ShardId, Timestamp};
 use futures::StreamExt;
@@ -31,8 +30,8 @@ use tokio::time::Instant;
 
 use crate::calls;
 use crate::cluster::Cluster;
-use crate::compat::{BlockBytes, append_block};
 use crate::records::append::AppendFailure;
+use crate::records::blocks::{BlockBytes, append_block};
 use crate::records::findings::Findings;
 use crate::trust::{TrustFile, TrustedVoter};
 
@@ -79,7 +78,6 @@ pub(crate) struct UnconfirmedBlocks {
     voters: Vec<TrustedVoter>,
     kept: Mutex<PendingBlocks>,
     findings: Arc<Findings>,
-    has_warned: AtomicBool,
 }
 
 #[derive(Default)]
@@ -133,8 +131,6 @@ struct VoterQuery {
 enum VoterAnswer {
     /// No voter whose confirmation counts has answered.
     Nothing,
-    /// The voters that answered are of an earlier release, and do not support the call.
-    TooOld,
     Lacks,
     Has,
 }
@@ -157,7 +153,6 @@ impl UnconfirmedBlocks {
             voters,
             kept: Mutex::default(),
             findings,
-            has_warned: AtomicBool::new(false),
         });
         let weak = Arc::downgrade(&unconfirmed);
         tokio::spawn(async move {
@@ -311,17 +306,6 @@ impl UnconfirmedBlocks {
         let answer = self.ask(&question).await;
         match answer {
             VoterAnswer::Has => self.lock_pending().drop_confirmed(sid, number),
-            VoterAnswer::TooOld => {
-                if !self.has_warned.swap(true, Ordering::Relaxed) {
-                    tracing::warn!(
-                        shard = %self.shard,
-                        "vaults of an earlier build cannot confirm what they store: until they \
-                         are upgraded, an acknowledgement comes from one vault only"
-                    );
-                }
-
-                self.lock_pending().drop_confirmed(sid, number);
-            }
             VoterAnswer::Lacks => {
                 let since = self.lock_pending().record_missing(sid, number);
                 if since.elapsed() >= self.cluster.deadline() {
@@ -379,7 +363,6 @@ impl UnconfirmedBlocks {
                 Ok(_) => VoterAnswer::Lacks,
                 Err(_) => VoterAnswer::Nothing,
             },
-            Err(CallError::NotServed) => VoterAnswer::TooOld,
             Err(_) => VoterAnswer::Nothing,
         }
     }

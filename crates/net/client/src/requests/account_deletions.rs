@@ -9,18 +9,17 @@ use bailiwick_threshold::OpenedRecord;
 use bailiwick_types::ShardId;
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::CallFailure;
 use crate::partitions::history;
 use crate::recipient::Recipient;
-use crate::{SendError, calls};
 
 /// The maximum number of records in one call.
 const PAGE: usize = 1024;
 
 impl Recipient {
     /// Returns the deletions around each record that has any, by its index within the selection.
-    /// Vaults of an earlier release report none. Call it before acknowledging the delivery of the
-    /// request's records.
+    /// Call it before acknowledging the delivery of the request's records.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -52,10 +51,7 @@ impl Recipient {
                     let message =
                         ReadAccountDeletions::new(shard, request.clone(), places.collect());
                     let call = calls::READ_ACCOUNT_DELETIONS;
-                    let replies = match self.cluster.send(shard, call, &message).await {
-                        Err(SendError::TooOld(_)) => Vec::new(),
-                        replies => replies?,
-                    };
+                    let replies = self.cluster.ask_shard(shard, call, &message).await?;
 
                     let indices = page.iter().map(|record| record.index);
                     let is_known = |(_, deletions): &(u32, AccountDeletions)| {

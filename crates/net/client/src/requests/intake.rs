@@ -26,13 +26,11 @@ use bailiwick_types::{
     Category, CommandKey, Digest, Jurisdiction, Minute, RequestId, RequestState, Role, ShardId,
     Slot, SubjectPseudonym, Timestamp,
 };
-use futures::TryFutureExt;
 use futures::future::BoxFuture;
 
 use crate::calls;
 use crate::certificates::{CertificatesError, live_certificate};
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat;
 use crate::trust::TrustFile;
 
 pub use bailiwick_calls::orders::{find_request, read_request};
@@ -229,63 +227,37 @@ impl Intake {
         ticket: Option<OrderTicket>,
         documents: Vec<SealedDocument>,
     ) -> BoxFuture<'_, Result<RequestView, CallFailure>> {
-        let submitted = self.submit_with_files(request, ticket, documents, Vec::new());
-        Box::pin(submitted.map_ok(|(view, _)| view))
-    }
-
-    /// Superseded by [`Self::submit_extended`].
-    #[doc(hidden)]
-    pub fn submit_with_files(
-        &self,
-        request: DisclosureRequest,
-        ticket: Option<OrderTicket>,
-        documents: Vec<SealedDocument>,
-        files: Vec<SealedFile>,
-    ) -> BoxFuture<'_, Result<(RequestView, usize), CallFailure>> {
-        let submit = SubmitRequest {
-            shard: ShardId::home(request.jurisdiction),
-            request,
-            ticket,
-            documents,
-        };
-        Box::pin(compat::submit_with_files(
-            &self.cluster,
-            SubmitWithFiles { submit, files },
-        ))
+        self.submit_extended((request, None), ticket, documents, Vec::new())
     }
 
     /// Submits a request like [`Intake::submit`], with the files that came with its order, and with
-    /// the list of extensions to which it is bound, if it has one. Also returns the number of files
-    /// that the vaults keep, which is 0 on vaults of earlier releases.
+    /// the list of extensions to which it is bound, if it has one.
     ///
     /// # Errors
-    /// Returns [`CallFailure`]. Vaults of earlier releases accept no list. If they keep no files,
-    /// this also fails for an order that no officer signed, or that names phone numbers or
-    /// addresses. Approvers would permanently refuse such an order without its files.
+    /// [`CallFailure`].
     pub fn submit_extended(
         &self,
         (request, extensions): (DisclosureRequest, Option<RequestExtensions>),
         ticket: Option<OrderTicket>,
         documents: Vec<SealedDocument>,
         files: Vec<SealedFile>,
-    ) -> BoxFuture<'_, Result<(RequestView, usize), CallFailure>> {
-        let Some(extensions) = extensions else {
-            return self.submit_with_files(request, ticket, documents, files);
-        };
-
+    ) -> BoxFuture<'_, Result<RequestView, CallFailure>> {
         let shard = ShardId::home(request.jurisdiction);
-        let count = files.len();
         let submit = SubmitRequest {
             shard,
             request,
             ticket,
             documents,
         };
-        let message = (SubmitWithFiles { submit, files }, extensions);
-        let submitted = self
-            .cluster
-            .ask_shard(shard, calls::SUBMIT_EXTENDED, &message);
-        Box::pin(submitted.map_ok(move |view| (view, count)))
+        let message = SubmitWithFiles { submit, files };
+        let cluster = &self.cluster;
+        match extensions {
+            Some(list) => cluster.ask_shard(shard, calls::SUBMIT_EXTENDED, &(message, list)),
+            None if message.files.is_empty() => {
+                cluster.ask_shard(shard, calls::SUBMIT_REQUEST, &message.submit)
+            }
+            None => cluster.ask_shard(shard, calls::SUBMIT_WITH_FILES, &message),
+        }
     }
 
     /// Recalls or withdraws a request: nothing more is released for it.
@@ -352,7 +324,7 @@ impl Intake {
     /// are more, continue from the last day.
     ///
     /// # Errors
-    /// Returns [`CallFailure`]. Vaults of earlier releases do not accept a `case`.
+    /// [`CallFailure`].
     pub fn look_up<'a>(
         &'a self,
         jurisdiction: Jurisdiction,

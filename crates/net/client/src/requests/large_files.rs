@@ -14,7 +14,7 @@ pub use bailiwick_calls::orders::read_large_file;
 /// Uploads an encrypted file in parts, for an open request that this service entered.
 ///
 /// # Errors
-/// [`CallFailure`], also from vaults of earlier releases. Sending the file again replaces the parts
+/// [`CallFailure`]. Sending the file again replaces the parts
 /// that had arrived.
 pub fn submit_large_file<'a>(
     cluster: &'a Cluster,

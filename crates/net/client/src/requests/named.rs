@@ -282,8 +282,7 @@ async fn list_named(
             return Ok(Some(named));
         }
 
-        // A vault of an earlier release gives a recipient an empty page if only others' requests
-        // are on it.
+        // After an empty page, the next one would be the first again.
         if after.is_none() {
             break;
         }

@@ -16,10 +16,8 @@ use bailiwick_types::{
 };
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::{
-    read_doubtful_endings, read_number_ends, read_number_links, read_number_spans,
-};
 use crate::partitions::layout;
 use crate::recipient::Recipient;
 
@@ -58,7 +56,7 @@ fn record_key(label: &Label) -> RecordKey {
 
 impl NumberSpans {
     /// Returns the time span during which the account had the phone number in this record. Returns
-    /// `None` for an IP address record, and if the vaults run an earlier version.
+    /// `None` for an IP address record.
     pub fn of(&self, label: &Label) -> Option<NumberSpan> {
         self.0.get(&record_key(label)).map(|(span, _)| *span)
     }
@@ -105,7 +103,10 @@ pub async fn doubtful_endings(
     request: RequestId,
 ) -> Result<Vec<DoubtfulEnding>, CallFailure> {
     let shard = ShardId::home(jurisdiction);
-    read_doubtful_endings(cluster, &ReadOrder { shard, request }).await
+    let message = ReadOrder { shard, request };
+    cluster
+        .ask_shard(shard, calls::READ_DOUBTFUL_ENDINGS, &message)
+        .await
 }
 
 impl Recipient {
@@ -173,7 +174,8 @@ impl Recipient {
                         partition,
                     };
                     let message = ReadNumberLinks::new(shard, request.clone(), page.to_vec());
-                    links.extend(read_number_links(&self.cluster, &message).await?);
+                    let call = calls::READ_NUMBER_LINKS;
+                    links.extend(self.cluster.ask_shard(shard, call, &message).await?);
                 }
             }
 
@@ -207,17 +209,22 @@ impl Recipient {
                 .collect(),
         };
 
-        for (label, span) in labels
-            .iter()
-            .zip(read_number_spans(&self.cluster, &message).await?)
-        {
+        let shard = message.shard;
+        let found = self
+            .cluster
+            .ask_shard(shard, calls::READ_NUMBER_SPANS, &message)
+            .await?;
+        for (label, span) in labels.iter().zip(found) {
             if let Some(span) = span {
                 spans.insert(label, span);
             }
         }
 
         if request.purpose == Purpose::Search {
-            let ends = read_number_ends(&self.cluster, &message).await?;
+            let ends = self
+                .cluster
+                .ask_shard(shard, calls::READ_NUMBER_ENDS, &message)
+                .await?;
             for (label, ends) in labels.iter().zip(ends) {
                 spans
                     .0

@@ -8,8 +8,8 @@ use bailiwick_api::queue::{OfficePage, OfficeQueue, QueueEntry};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
 use futures::future::{BoxFuture, join_all};
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::read_office_queue;
 
 /// A desk's view of the review queues, merged over all jurisdictions.
 #[derive(Clone, Debug, Default)]
@@ -48,7 +48,8 @@ pub fn office_queue<'a>(
                     .map(|(_, request)| *request)
                     .collect(),
             };
-            (jurisdiction, read_office_queue(cluster, &message).await)
+            let page = cluster.ask_shard(message.shard, calls::OFFICE_QUEUE, &message);
+            (jurisdiction, page.await)
         });
         Ok(merge(join_all(pages).await))
     })

@@ -27,7 +27,7 @@ impl Recipient {
     /// the request's records.
     ///
     /// # Errors
-    /// [`CallFailure`], also if the vaults run an earlier release.
+    /// [`CallFailure`].
     pub fn kept_by_policy<'a>(
         &'a self,
         request: &'a DisclosureRequest,

@@ -29,7 +29,6 @@ use crate::auditor::{AuditError, read_leaf};
 use crate::calls;
 use crate::certificates::{CertificatesError, read_certificates};
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::read_whole_records;
 use crate::extensions::read_extensions;
 use crate::intake::read_request;
 use crate::partitions;
@@ -425,7 +424,10 @@ impl Recipient {
                 from,
                 limit: PAGE_RECORDS,
             };
-            let page = read_whole_records(&self.cluster, &message).await?;
+            let page = self
+                .cluster
+                .ask_shard(shard, calls::READ_WHOLE_RECORDS, &message)
+                .await?;
             if page.records.is_empty() {
                 return Ok(());
             }
@@ -563,8 +565,7 @@ pub fn acknowledge_later(
 /// the answer's list of files. An answer that is produced again is logged again.
 ///
 /// # Errors
-/// Returns [`CallFailure`]. The refusal is `NotFound` while any vault runs an earlier release that
-/// does not know this kind of leaf. [`crate::compat::try_log_answer`] tells that from other causes.
+/// [`CallFailure`].
 pub fn log_answer(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,

@@ -18,8 +18,8 @@ use bailiwick_threshold::{FoundToken, OpeningError, SearchedSession, SelectedRec
 use bailiwick_types::{Category, Jurisdiction, RequestId, ShardId, SubjectPseudonym};
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::{find_record_page, read_search_gaps};
 use crate::recipient::{ByPeriod, DiscloseError, Recipient, ReleaseMaterial, acknowledge};
 
 /// The maximum number of search tokens sent to a vault in one call. A token finds the records of
@@ -134,7 +134,11 @@ impl Recipient {
                 request,
                 tokens: part.to_vec(),
             };
-            let found = find_record_page(&self.cluster, &FindRecordPage::new(find, skip)).await?;
+            let page = FindRecordPage::new(find, skip);
+            let found = self
+                .cluster
+                .ask_shard(shard, calls::FIND_RECORD_PAGE, &page)
+                .await?;
             if found.more && part.len() > 1 {
                 let (first, second) = part.split_at(part.len() / 2);
                 waiting.extend([(second, 0), (first, 0)]);
@@ -165,7 +169,7 @@ impl Recipient {
 }
 
 /// Lists the stored records that a search cannot cover. The list is empty for other kinds of
-/// request, and on vaults of earlier releases.
+/// request.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -182,7 +186,9 @@ pub fn search_gaps<'a>(
             shard,
             request: view.id,
         };
-        read_search_gaps(cluster, &message).await
+        cluster
+            .ask_shard(shard, calls::READ_SEARCH_GAPS, &message)
+            .await
     })
 }
 

@@ -17,8 +17,8 @@ use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_GRACE};
 use bailiwick_types::{Minute, SessionId, ShardId, Timestamp};
 use futures::future::BoxFuture;
 
+use crate::calls;
 use crate::cluster::CallFailure;
-use crate::compat::{read_session_headers, read_thefts};
 use crate::partitions::history;
 use crate::recipient::Recipient;
 
@@ -72,7 +72,7 @@ impl StorageTimes {
 
 impl Recipient {
     /// Reads when the records of a request were stored. `selected` is its whole selection, in
-    /// order. Vaults of earlier releases give no times.
+    /// order.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -107,7 +107,10 @@ impl Recipient {
                     jurisdiction,
                     partition,
                 };
-                let thefts = read_thefts(&self.cluster, shard).await?;
+                let thefts = self
+                    .cluster
+                    .ask_shard(shard, calls::READ_THEFTS, &shard)
+                    .await?;
                 for (from, label) in (0..).zip(labels) {
                     if times.period(label).is_some() {
                         continue;
@@ -119,11 +122,12 @@ impl Recipient {
                         from,
                         limit: PAGE_RECORDS,
                     };
-                    for header in read_session_headers(&self.cluster, &message).await? {
+                    let call = calls::READ_SESSION_HEADERS;
+                    for header in self.cluster.ask_shard(shard, call, &message).await? {
                         times.insert(&header, crate::now(), &thefts);
                     }
 
-                    // The partition's records end here, or its vault gives no headers.
+                    // The partition's records end here.
                     if times.period(label).is_none() {
                         break;
                     }

@@ -4,7 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::session::LoggedCertificate;
+use bailiwick_api::session::{
+    CertificateList, Certificates, ListCertificates, LoggedCertificate, ReadCertificates,
+};
 use bailiwick_envelope::certificate::{CertificateError, VerifiedCertificate};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::limits::CERTIFICATE_CHECKPOINT_AGE;
@@ -15,7 +17,6 @@ use tokio::time::Instant;
 use crate::calls;
 use crate::checkpoint::{CheckpointError, LOOK, PATIENCE, VerifiedCheckpoint};
 use crate::cluster::{CallFailure, Cluster};
-use crate::compat::{list_certificates, newest_certificates};
 use crate::trust::{JurisdictionTrust, TrustFile};
 
 /// The reason that no usable certificate was found.
@@ -134,7 +135,12 @@ async fn read_page(
             CertificateQuery::Lasting => {
                 newest_certificates(cluster, shard, calls::READ_LASTING_CERTIFICATES).await?
             }
-            CertificateQuery::After(after) => list_certificates(cluster, shard, after).await?,
+            CertificateQuery::After(after) => {
+                let message = ListCertificates { shard, after };
+                cluster
+                    .ask_shard(shard, calls::LIST_CERTIFICATES, &message)
+                    .await?
+            }
         };
         if read.valid.is_empty() {
             return Ok((Page::default(), None));
@@ -254,5 +260,22 @@ pub(crate) fn current_certificate<'a>(
             (None, Some(error)) => Err(error),
             (None, None) => Err(CertificatesError::NoPeriod(jurisdiction)),
         }
+    })
+}
+
+/// Reads the newest certificates, unverified, and returns them as a single page.
+async fn newest_certificates(
+    cluster: &Cluster,
+    shard: ShardId,
+    call: calls::Call<ReadCertificates, Certificates>,
+) -> Result<CertificateList, CallFailure> {
+    let newest = cluster
+        .ask_shard(shard, call, &ReadCertificates { shard })
+        .await?;
+    Ok(CertificateList {
+        valid: newest.valid,
+        checkpoint: newest.checkpoint,
+        last: 0,
+        more: false,
     })
 }

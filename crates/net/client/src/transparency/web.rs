@@ -40,7 +40,7 @@ pub enum WebError {
     /// No bundle of certificate authorities could be loaded on this machine.
     #[error("there are no certificate authorities to check https with: set SSL_CERT_FILE")]
     Authorities,
-    /// The server did not answer, or its answer was not HTTP or was too large.
+    /// The server did not answer, or its answer was not HTTP.
     #[error("{address}: {reason}")]
     Unreachable {
         /// The server's address.
@@ -48,6 +48,9 @@ pub enum WebError {
         /// The cause of the failure.
         reason: String,
     },
+    /// The server at this address sent more bytes than the caller allowed.
+    #[error("{0}: length limit exceeded")]
+    TooLarge(String),
 }
 
 /// An HTTP client for one base URL. Concurrent calls use separate connections, which are kept for
@@ -108,7 +111,7 @@ impl Web {
     /// Sends a `GET`, and returns the status and the body, which may have at most `most` bytes.
     ///
     /// # Errors
-    /// [`WebError::Unreachable`].
+    /// [`WebError::Unreachable`] and [`WebError::TooLarge`].
     pub fn get<'a>(
         &'a self,
         path: &'a str,
@@ -120,7 +123,7 @@ impl Web {
     /// Sends a `POST`, and returns the status and the body, which may have at most `most` bytes.
     ///
     /// # Errors
-    /// [`WebError::Unreachable`].
+    /// [`WebError::Unreachable`] and [`WebError::TooLarge`].
     pub fn post<'a>(
         &'a self,
         path: &'a str,
@@ -134,7 +137,7 @@ impl Web {
     /// and the body, which may have at most `most` bytes.
     ///
     /// # Errors
-    /// [`WebError::Unreachable`].
+    /// [`WebError::Unreachable`] and [`WebError::TooLarge`].
     pub fn create<'a>(
         &'a self,
         path: &'a str,
@@ -148,7 +151,7 @@ impl Web {
     /// most `most` bytes.
     ///
     /// # Errors
-    /// [`WebError::Unreachable`].
+    /// [`WebError::Unreachable`] and [`WebError::TooLarge`].
     pub fn put<'a>(
         &'a self,
         path: &'a str,
@@ -239,7 +242,9 @@ impl Web {
                 read_body(answer.into_body(), most)
                     .await
                     .map_err(|error| match error.kind() {
-                        std::io::ErrorKind::FileTooLarge => WebError::too_large(&self.address),
+                        std::io::ErrorKind::FileTooLarge => {
+                            WebError::TooLarge(self.address.clone())
+                        }
                         _ => self.request_error(&error),
                     })?;
 

@@ -7,8 +7,9 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_api::blocks::{AppendBlocks, BlockResult, TaggedBlock};
 use bailiwick_api::request::{RequestList, RequestSummary};
-use bailiwick_api::session::{AppendBlock, BlockStored};
+use bailiwick_api::session::RecordsStored;
 use bailiwick_client::named::{FindError, find_request};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::{CallFailure, Cluster};
@@ -18,26 +19,26 @@ use tokio::net::TcpListener;
 use tokio::time::Instant;
 
 use crate::support::{Answer, Vault, answer, cluster, directory, home, rejected};
+use bytes::Bytes;
 
 const SOON: Duration = Duration::from_secs(10);
 const SHORT: Duration = Duration::from_millis(400);
 
-fn message() -> AppendBlock {
-    AppendBlock {
-        shard: home(),
-        block: vec![7; 100].into(),
-    }
+fn message() -> AppendBlocks {
+    let block = TaggedBlock::new(vec![7; 100].into(), Bytes::new(), &[], &[]);
+    AppendBlocks::new(home(), vec![block])
 }
 
-fn stored() -> BlockStored {
-    BlockStored {
+fn stored() -> Vec<BlockResult> {
+    vec![Ok(RecordsStored {
         duplicates: vec![3],
-    }
+        conflicts: Vec::new(),
+    })]
 }
 
-async fn append(cluster: &Cluster) -> Result<BlockStored, CallFailure> {
+async fn append(cluster: &Cluster) -> Result<Vec<BlockResult>, CallFailure> {
     cluster
-        .call(Some(home()), Procedure::AppendBlock, &message())
+        .call(Some(home()), Procedure::AppendBlocks, &message())
         .await
 }
 
@@ -119,8 +120,8 @@ async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
         assert_eq!(append(&cluster).await.expect("answered"), stored());
     }
 
-    assert_eq!(follower.asked(Procedure::AppendBlock).len(), 1);
-    assert_eq!(other.asked(Procedure::AppendBlock).len(), 3);
+    assert_eq!(follower.asked(Procedure::AppendBlocks).len(), 1);
+    assert_eq!(other.asked(Procedure::AppendBlocks).len(), 3);
 }
 
 #[tokio::test]
@@ -134,7 +135,7 @@ async fn transient_failures_are_retried_with_identical_bytes() {
     .await;
     let cluster = cluster(&[&vault], "edge", SOON);
     assert_eq!(append(&cluster).await.expect("answered"), stored());
-    let asked = vault.asked(Procedure::AppendBlock);
+    let asked = vault.asked(Procedure::AppendBlocks);
     assert_eq!(asked.len(), 4);
     assert!(asked.iter().all(|payload| *payload == asked[0]));
 }
@@ -171,8 +172,8 @@ async fn client_leaves_a_stopped_leader_for_the_new_one() {
         });
         let cluster = cluster(&[&former], "edge", SOON);
         assert_eq!(append(&cluster).await.expect("answered"), stored());
-        assert_eq!(former.asked(Procedure::AppendBlock).len(), 1);
-        assert_eq!(leader.asked(Procedure::AppendBlock).len(), 1);
+        assert_eq!(former.asked(Procedure::AppendBlocks).len(), 1);
+        assert_eq!(leader.asked(Procedure::AppendBlocks).len(), 1);
     }
 }
 
@@ -182,7 +183,7 @@ async fn a_rejection_is_final_and_keeps_its_code() {
     let cluster = cluster(&[&vault], "edge", SOON);
     let failure = append(&cluster).await.expect_err("rejected");
     assert_eq!(failure.code(), Some("block-root"));
-    assert_eq!(vault.asked(Procedure::AppendBlock).len(), 1);
+    assert_eq!(vault.asked(Procedure::AppendBlocks).len(), 1);
 }
 
 /// A write that timed out must be reported as unknown, never as not done. A write that was
@@ -203,7 +204,7 @@ async fn a_deadline_says_whether_anything_may_have_been_done() {
                 Err(CallFailure::Deadline { last, .. }) if last.contains("deadline") => {}
                 // The deadline passed before the vault could give its refusal.
                 Err(CallFailure::Deadline { .. })
-                    if vault.asked(Procedure::AppendBlock).is_empty() => {}
+                    if vault.asked(Procedure::AppendBlocks).is_empty() => {}
                 Err(CallFailure::Deadline {
                     outcome_unknown, ..
                 }) => break outcome_unknown,
@@ -250,7 +251,7 @@ async fn a_cluster_outlives_its_leader_its_seed_and_its_old_directory() {
     cluster.describe().await.expect("described");
     seed.stop();
     assert_eq!(append(&cluster).await.expect("answered"), stored());
-    assert_eq!(third.asked(Procedure::AppendBlock).len(), 1);
+    assert_eq!(third.asked(Procedure::AppendBlocks).len(), 1);
 }
 
 #[tokio::test]
@@ -263,7 +264,7 @@ async fn new_seeds_reach_a_cluster_whose_known_vaults_are_all_gone() {
     old.stop();
     cluster.set_seeds(vec![new.address()]);
     assert_eq!(append(&clone).await.expect("answered"), stored());
-    assert_eq!(new.asked(Procedure::AppendBlock).len(), 1);
+    assert_eq!(new.asked(Procedure::AppendBlocks).len(), 1);
 }
 
 #[tokio::test]
@@ -314,9 +315,9 @@ async fn an_unauthorised_role_fails_without_retries() {
     let cluster = cluster(&[&vault], "recipient", SOON);
     assert!(matches!(
         append(&cluster).await,
-        Err(CallFailure::NotAuthorised(Procedure::AppendBlock))
+        Err(CallFailure::NotAuthorised(Procedure::AppendBlocks))
     ));
-    assert!(vault.asked(Procedure::AppendBlock).is_empty());
+    assert!(vault.asked(Procedure::AppendBlocks).is_empty());
 }
 
 #[tokio::test]
@@ -410,7 +411,7 @@ async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
     append(&limited(&[&leader], SHORT))
         .await
         .expect_err("no listed voter is known");
-    assert!(leader.asked(Procedure::AppendBlock).is_empty());
+    assert!(leader.asked(Procedure::AppendBlocks).is_empty());
 
     append(&limited(&[&leader, &listed], SOON))
         .await

@@ -4,53 +4,43 @@
 use std::time::Duration;
 
 use bailiwick_api::session::{CertificateList, ListCertificates};
-use bailiwick_client::calls::unknown_operation;
 use bailiwick_client::certificates::{CertificatesError, live_certificate, read_certificates};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_transport::Procedure;
 use bailiwick_types::codec;
 use tokio::net::TcpListener;
 
-use crate::support::{Vault, World, answer, cluster, directory, france};
+use crate::support::{Vault, World, answer, cluster, directory, france, only_page};
 
-/// The client reads in pages from a vault that supports paging, and stops if the vault repeats a
-/// page forever. It reads everything at once from a vault of an earlier release.
+/// The client reads in pages, and stops if the vault repeats a page forever.
 #[tokio::test]
 async fn all_certificates_are_read_page_by_page() {
     let world = World::new();
-    for (has_pages, questions) in [(true, [2, 0]), (false, [1, 1])] {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
-        let own = listener.local_addr().expect("bound").to_string();
-        let shown = world.certificates();
-        let vault = Vault::on(listener, move |operation, payload| match operation {
-            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Procedure::ListCertificates if has_pages => {
-                let list: ListCertificates = codec::decode(payload).expect("a page is asked for");
-                answer(&CertificateList {
-                    valid: shown.valid.clone(),
-                    checkpoint: shown.checkpoint.clone(),
-                    last: list.after + 1,
-                    more: true,
-                })
-            }
-            Procedure::ListCertificates => Err(unknown_operation(operation)),
-            Procedure::ReadCertificate => answer(&shown),
-            other => panic!("{other} shows no certificates"),
-        });
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let own = listener.local_addr().expect("bound").to_string();
+    let shown = world.certificates();
+    let vault = Vault::on(listener, move |operation, payload| match operation {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ListCertificates => {
+            let list: ListCertificates = codec::decode(payload).expect("a page is asked for");
+            answer(&CertificateList {
+                valid: shown.valid.clone(),
+                checkpoint: shown.checkpoint.clone(),
+                last: list.after + 1,
+                more: true,
+            })
+        }
+        other => panic!("{other} shows no certificates"),
+    });
 
-        let cluster = cluster(&[&vault], "recipient", Duration::from_secs(10));
-        let now = bailiwick_client::now();
-        let read = read_certificates(&cluster, &world.trust(), france(), now)
-            .await
-            .expect("verified");
-        assert_eq!(read.len(), 1);
+    let cluster = cluster(&[&vault], "recipient", Duration::from_secs(10));
+    let now = bailiwick_client::now();
+    let read = read_certificates(&cluster, &world.trust(), france(), now)
+        .await
+        .expect("verified");
+    assert_eq!(read.len(), 1);
 
-        let asked = [Procedure::ListCertificates, Procedure::ReadCertificate];
-        assert_eq!(
-            asked.map(|operation| vault.asked(operation).len()),
-            questions
-        );
-    }
+    assert_eq!(vault.asked(Procedure::ListCertificates).len(), 2);
 }
 
 /// A trust file may lack a past participant, such as a reviewer under `former`. Edges must still
@@ -71,7 +61,7 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
         Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Procedure::ListCertificates => Err(unknown_operation(operation)),
+        Procedure::ListCertificates => answer(&only_page(&shown)),
         Procedure::ReadCertificate => answer(&shown),
         other => panic!("{other} shows no certificates"),
     });

@@ -1,19 +1,18 @@
-//! Tests the lookup of an order's accounts. They are looked up in one call, or one by one on vaults
-//! of an earlier release.
+//! Tests the lookup of an order's accounts.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use bailiwick_api::request::{FoundAccounts, LookUp};
+use bailiwick_api::request::FoundAccounts;
 use bailiwick_calls::lookups::accounts_with_records;
-use bailiwick_client::calls::unknown_operation;
-use bailiwick_envelope::evidence::LabelList;
+use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_transport::Procedure;
-use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym, codec};
+use bailiwick_types::{Category, Minute, SubjectPseudonym};
 use tokio::net::TcpListener;
 
-use crate::support::{Vault, answer, cluster, directory, france};
+use crate::support::{Vault, answer, cluster, directory, france, rejected};
 
 #[tokio::test]
 async fn an_orders_accounts_are_looked_up_at_once() {
@@ -23,30 +22,25 @@ async fn an_orders_accounts_are_looked_up_at_once() {
         from: Minute(0),
         to: Minute(9),
     });
-    for (is_earlier, looks) in [(false, 0), (true, 2)] {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
-        let own = listener.local_addr().expect("bound").to_string();
-        let vault = Vault::on(listener, move |operation, payload| match operation {
-            Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
-            Procedure::LookUpAccounts if is_earlier => Err(unknown_operation(operation)),
-            // Index 2 was not asked about, so the client must ignore it.
-            Procedure::LookUpAccounts => answer(&FoundAccounts { lines: vec![1, 2] }),
-            _ => {
-                let look: LookUp = codec::decode(payload).expect("a look-up");
-                let has_record = look.list.subject == SubjectPseudonym([2; 16]);
-                let record = (Category::Ip, Minute(0), RecordId([1; 16]));
-                answer(&LabelList {
-                    labels: has_record.then_some(record).into_iter().collect(),
-                    more: false,
-                })
-            }
-        });
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+    let own = listener.local_addr().expect("bound").to_string();
+    let has_grown = AtomicBool::new(false);
+    let vault = Vault::on(listener, move |operation, _| match operation {
+        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
+        Procedure::ReadLayout => answer(&LayoutHistory::new(1, Vec::new())),
+        // This refusal says that the layout may have changed, so the client must read it again.
+        Procedure::LookUpAccounts if !has_grown.swap(true, Ordering::SeqCst) => {
+            rejected("upgrade_first")
+        }
+        // Index 2 was not asked about, so the client must ignore it.
+        Procedure::LookUpAccounts => answer(&FoundAccounts { lines: vec![1, 2] }),
+        other => panic!("{other} is no part of a look-up"),
+    });
 
-        let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
-        let found = accounts_with_records(&cluster, france(), &lines, "2026-0471")
-            .await
-            .expect("an answer");
-        assert_eq!(found, BTreeSet::from([1]));
-        assert_eq!(vault.asked(Procedure::LookUp).len(), looks);
-    }
+    let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
+    let found = accounts_with_records(&cluster, france(), &lines, "2026-0471")
+        .await
+        .expect("an answer");
+    assert_eq!(found, BTreeSet::from([1]));
+    assert_eq!(vault.asked(Procedure::ReadLayout).len(), 2);
 }

@@ -4,12 +4,12 @@
 
 mod calls;
 mod certificates;
-mod compat;
 mod holdings;
 mod log;
 mod opened;
 mod ranks;
 mod receipt;
+mod refusals;
 mod releases;
 mod sealing;
 mod search_tokens;

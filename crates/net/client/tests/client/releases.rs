@@ -16,6 +16,7 @@ use bailiwick_client::recipient::{
 use bailiwick_client::reviewer::{ReviewError, Reviewer, checklist_digest};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::layout::LayoutHistory;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::{self, DisclosureRequest, Purpose};
@@ -29,7 +30,7 @@ use bailiwick_types::{
 };
 use tokio::net::TcpListener;
 
-use crate::support::{Vault, World, answer, cluster, directory, france, name, slot};
+use crate::support::{Vault, World, answer, cluster, directory, france, name, only_page, slot};
 
 const SOON: Duration = Duration::from_secs(30);
 
@@ -324,7 +325,8 @@ async fn opening_a_delivered_request_fails_at_once() {
     let vault = Vault::on(listener, move |operation, _| match operation {
         Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
         Procedure::ReadRequest => answer(&shown),
-        Procedure::ReadCertificate => answer(&certificates),
+        Procedure::ListCertificates => answer(&only_page(&certificates)),
+        Procedure::ReadLayout => answer(&LayoutHistory::new(1, Vec::new())),
         Procedure::ReadPartials => answer(&Partials {
             partials: Vec::new(),
             held: 0,

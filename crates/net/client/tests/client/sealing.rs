@@ -7,15 +7,13 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
+use bailiwick_api::blocks::BlockResult;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{
-    AppendRecords, BlockStored, Certificates, OpenSession, ReadSession, RecordsStored,
-};
-use bailiwick_client::calls::unknown_operation;
+use bailiwick_api::session::{Certificates, OpenSession, ReadSession, RecordsStored};
 use bailiwick_client::certificates::live_certificate;
 use bailiwick_client::sealing::{
     HighWater, MemoryHighWater, PreparedRecord, QUEUED_RECORDS, Sealed, Sealing, SealingError,
-    SealingIdentity, store_until,
+    SealingIdentity, store, store_until,
 };
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::block::SealedBlock;
@@ -31,7 +29,8 @@ use futures::FutureExt;
 use tokio::net::TcpListener;
 
 use crate::support::{
-    Answer, Vault, World, answer, cluster, directory, france, home, name, rejected,
+    Answer, Vault, World, answer, cluster, directory, france, home, name, only_block, put,
+    rejected, stored,
 };
 
 type Appends = Box<dyn Fn(usize) -> Answer + Send + Sync>;
@@ -71,7 +70,7 @@ impl Leader {
                 let at = looks.fetch_add(1, Ordering::SeqCst).min(states.len() - 1);
                 answer(&states[at])
             }
-            Procedure::AppendRecords => appends(blocks.fetch_add(1, Ordering::SeqCst)),
+            Procedure::AppendBlocks => appends(blocks.fetch_add(1, Ordering::SeqCst)),
             other => panic!("{other} is nothing that an edge asks"),
         });
         Self { vault, opened }
@@ -82,17 +81,9 @@ impl Leader {
     }
 
     fn blocks(&self) -> Vec<Bytes> {
-        let asked = self.vault.asked(Procedure::AppendRecords);
-        let block = |payload: &Bytes| {
-            let message: AppendRecords = codec::decode(payload).expect("a block");
-            message.block
-        };
-        asked.iter().map(block).collect()
+        let asked = self.vault.asked(Procedure::AppendBlocks);
+        asked.iter().map(only_block).collect()
     }
-}
-
-fn stored() -> Answer {
-    answer(&RecordsStored::default())
 }
 
 fn place(block: &Bytes) -> (SessionId, u16) {
@@ -147,16 +138,16 @@ async fn a_retry_sends_identical_bytes_and_duplicates_are_per_record() {
         |number| match number {
             0 => Err(Refusal::Unknown),
             1 => Err(Refusal::Unavailable),
-            _ => answer(&RecordsStored {
+            _ => answer(&vec![BlockResult::Ok(RecordsStored {
                 duplicates: vec![1],
                 conflicts: vec![2],
-            }),
+            })]),
         },
     )
     .await;
 
     let sealing = seal(&world, &leader, SOON);
-    let results = sealing.put(vec![record(1), record(2), record(3)], 1).await;
+    let results = put(&sealing, vec![record(1), record(2), record(3)]).await;
     let expected = [Sealed::Stored, Sealed::Duplicate, Sealed::Conflict];
     assert_eq!(results.expect("sealed"), expected);
 
@@ -165,7 +156,7 @@ async fn a_retry_sends_identical_bytes_and_duplicates_are_per_record() {
     assert!(blocks.iter().all(|block| *block == blocks[0]));
 
     // The block got a definite answer in the end, so its session stays in use.
-    sealing.put(vec![record(4)], 1).await.expect("sealed");
+    put(&sealing, vec![record(4)]).await.expect("sealed");
     let first = place(&blocks[0]);
     let second = place(&leader.blocks()[3]);
     assert_eq!((second.0, second.1), (first.0, first.1 + 1));
@@ -190,15 +181,13 @@ async fn a_session_of_unknown_state_is_never_used_again() {
 
     // The first block uses up this deadline, and every other call must meet it.
     let sealing = seal(&world, &leader, Duration::from_secs(3));
-    let results = sealing
-        .put(vec![record(1), record(2)], 1)
+    let results = put(&sealing, vec![record(1), record(2)])
         .await
         .expect("reported");
     assert_eq!(results, [Sealed::Unknown; 2]);
 
     lost.store(1, Ordering::SeqCst);
-    let results = sealing
-        .put(vec![record(1), record(2)], 1)
+    let results = put(&sealing, vec![record(1), record(2)])
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored; 2]);
@@ -224,7 +213,7 @@ async fn an_abandoned_call_does_not_wait_for_its_blocks_deadline() {
     .await;
     let sealing = seal(&world, &leader, Duration::from_secs(600));
     let records = vec![PreparedRecord::new(home(), address(1), 1)];
-    let abandoned = |_| until_asked(&leader.vault, Procedure::AppendRecords, 1).boxed();
+    let abandoned = |_| until_asked(&leader.vault, Procedure::AppendBlocks, 1).boxed();
     let call = store_until(vec![&sealing], records, abandoned);
     let results = tokio::time::timeout(SOON * 6, call).await.expect("ends");
     assert!(
@@ -246,8 +235,7 @@ async fn a_refused_session_seals_the_same_ids_anew() {
     )
     .await;
     let sealing = seal(&world, &leader, SOON);
-    let results = sealing
-        .put(vec![record(1), record(2)], 1)
+    let results = put(&sealing, vec![record(1), record(2)])
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored; 2]);
@@ -275,7 +263,7 @@ async fn refusals_unrelated_to_the_session_are_not_retried() {
     for (code, is_final) in [("block-root", true), ("block-not-enrolled", false)] {
         let answer = move |_| rejected(code);
         let leader = Leader::start(world.certificates(), CONFIRMED.into(), answer).await;
-        let refused = seal(&world, &leader, SOON).put(vec![record(1)], 1).await;
+        let refused = put(&seal(&world, &leader, SOON), vec![record(1)]).await;
         match refused {
             Err(SealingError::Refused(_)) if is_final => {}
             Err(SealingError::NoSession(_)) if !is_final => {}
@@ -299,8 +287,7 @@ async fn a_frozen_shard_is_waited_for_under_one_session() {
         },
     )
     .await;
-    let results = seal(&world, &leader, SOON)
-        .put(vec![record(1)], 1)
+    let results = put(&seal(&world, &leader, SOON), vec![record(1)])
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
@@ -323,7 +310,7 @@ async fn a_session_is_renewed_once_when_its_time_has_passed() {
         (3, None),
         (4, None),
     ] {
-        sealing.put(vec![record(number)], 1).await.expect("sealed");
+        put(&sealing, vec![record(number)]).await.expect("sealed");
         if let Some(lead) = lead {
             sealing.renew_sessions_after(bailiwick_client::now().plus(lead));
             tokio::time::sleep(Duration::from_millis(2)).await;
@@ -354,7 +341,7 @@ async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 
-    sealing.put(vec![record(1)], 1).await.expect("sealed");
+    put(&sealing, vec![record(1)]).await.expect("sealed");
     let opened = leader.opened();
     assert_eq!(opened.len(), 2);
     assert_eq!(
@@ -389,14 +376,14 @@ async fn sessions_that_ended_unused_cost_no_record() {
 
     // Keep sending records until the second session is open.
     while leader.vault.asked(Procedure::SessionStatus).len() < 2 {
-        let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
+        let results = put(&sealing, vec![record(number)]).await.expect("sealed");
         assert_eq!(results, [Sealed::Stored]);
         number += 1;
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 
     tokio::time::sleep(quiet).await;
-    let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
+    let results = put(&sealing, vec![record(number)]).await.expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
 
     let last = place(leader.blocks().last().expect("a block")).0;
@@ -428,35 +415,6 @@ async fn an_idle_edge_knows_that_it_can_seal_no_more() {
     }
 }
 
-/// During an upgrade, the leader may run a release that does not accept content tags.
-#[tokio::test]
-async fn a_vault_of_an_earlier_build_takes_the_same_block() {
-    let world = World::new();
-    let certificates = world.certificates();
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
-    let own = listener.local_addr().expect("bound").to_string();
-    let vault = Vault::on(listener, move |operation, _| match operation {
-        Procedure::Directory => answer(&directory(std::slice::from_ref(&own))),
-        Procedure::ReadCertificate => answer(&certificates),
-        Procedure::OpenSession => answer(&Accepted),
-        Procedure::SessionStatus => answer(&SessionState::Confirmed),
-        Procedure::AppendRecords => Err(unknown_operation(operation)),
-        Procedure::AppendBlock => answer(&BlockStored {
-            duplicates: vec![1],
-        }),
-        other => panic!("{other} is nothing that an edge asks"),
-    });
-
-    let cluster = cluster(&[&vault], "edge", SOON);
-    let identity = identity(&world, Arc::new(MemoryHighWater::default()));
-    let sealing = Sealing::start(cluster, home(), identity, 1);
-    let results = sealing
-        .put(vec![record(1), record(2)], 1)
-        .await
-        .expect("sealed");
-    assert_eq!(results, [Sealed::Stored, Sealed::Duplicate]);
-}
-
 /// The edge's clock is in the new key period, the shard's still in the old one.
 #[tokio::test]
 async fn a_period_that_has_not_begun_for_the_shard_is_waited_for() {
@@ -473,16 +431,18 @@ async fn a_period_that_has_not_begun_for_the_shard_is_waited_for() {
             _ => answer(&Accepted),
         },
         Procedure::SessionStatus => answer(&SessionState::Confirmed),
-        Procedure::AppendRecords => stored(),
+        Procedure::AppendBlocks => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
     let cluster = cluster(&[&vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
-    let results = Sealing::start(cluster, home(), identity, 1)
-        .put(vec![record(1)], 1)
-        .await
-        .expect("sealed");
+    let results = put(
+        &Sealing::start(cluster, home(), identity, 1),
+        vec![record(1)],
+    )
+    .await
+    .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
     assert_eq!(vault.asked(Procedure::OpenSession).len(), 2);
 }
@@ -500,9 +460,11 @@ async fn edge_rejects_older_period() {
         .expect("in memory");
 
     let cluster = cluster(&[&leader.vault], "edge", SOON);
-    let refused = Sealing::start(cluster, home(), identity(&world, high_water), 1)
-        .put(vec![record(1)], 1)
-        .await;
+    let refused = put(
+        &Sealing::start(cluster, home(), identity(&world, high_water), 1),
+        vec![record(1)],
+    )
+    .await;
     assert!(
         matches!(refused, Err(SealingError::NoSession(_))),
         "{refused:?}"
@@ -534,7 +496,7 @@ async fn the_high_water_mark_is_raised_before_anything_is_sealed() {
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let sealing = Sealing::start(cluster, home(), identity(&world, Arc::new(Full)), 1);
     for _ in 0..3 {
-        assert!(sealing.put(vec![record(1)], 1).await.is_err());
+        assert!(put(&sealing, vec![record(1)]).await.is_err());
     }
 
     assert_eq!(leader.opened().len(), 1);
@@ -566,15 +528,17 @@ async fn a_refused_period_does_not_raise_the_high_water_mark() {
             }
         }
         Procedure::SessionStatus => answer(&SessionState::Confirmed),
-        Procedure::AppendRecords => stored(),
+        Procedure::AppendBlocks => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
     let cluster = cluster(&[&vault], "edge", SOON);
-    let results = Sealing::start(cluster, home(), identity(&world, high_water.clone()), 1)
-        .put(vec![record(1)], 1)
-        .await
-        .expect("sealed");
+    let results = put(
+        &Sealing::start(cluster, home(), identity(&world, high_water.clone()), 1),
+        vec![record(1)],
+    )
+    .await
+    .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
     assert_eq!(marks.lock().expect("not poisoned")[..2], [None, None]);
 
@@ -668,30 +632,29 @@ async fn a_full_queue_refuses_at_once_and_counts_records() {
     // Many callers with one record each can wait at the same time.
     for number in 0..1000 {
         let sealing = sealing.clone();
-        waiting.spawn(async move { sealing.put(vec![record(number)], 1).await });
+        waiting.spawn(async move { put(&sealing, vec![record(number)]).await });
     }
 
     for _ in 0..(QUEUED_RECORDS - 1000) / 4096 {
         let sealing = sealing.clone();
         let block = (0..4096).map(record).collect();
-        waiting.spawn(async move { sealing.put(block, 1).await });
+        waiting.spawn(async move { put(&sealing, block).await });
     }
 
     while sealing.queued() < 1000 + (QUEUED_RECORDS - 1000) / 4096 {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 
-    let refused = sealing.put((0..4096).map(record).collect(), 1).await;
+    let refused = put(&sealing, (0..4096).map(record).collect()).await;
     assert!(
         matches!(refused, Err(SealingError::Overloaded)),
         "{refused:?}"
     );
 
-    let over = sealing.put((0..4097).map(record).collect(), 1).await;
+    let over = put(&sealing, (0..4097).map(record).collect()).await;
     assert!(matches!(over, Err(SealingError::Record(_))), "{over:?}");
     assert!(
-        sealing
-            .put(Vec::new(), 1)
+        put(&sealing, Vec::new())
             .await
             .expect("nothing to do")
             .is_empty()
@@ -711,7 +674,7 @@ async fn waiting_records_share_a_block() {
     let mut puts = tokio::task::JoinSet::new();
     for number in 0..400 {
         let sealing = sealing.clone();
-        puts.spawn(async move { sealing.put(vec![record(number)], 1).await });
+        puts.spawn(async move { put(&sealing, vec![record(number)]).await });
     }
 
     while let Some(done) = puts.join_next().await {
@@ -760,7 +723,7 @@ async fn a_disk_that_is_too_full_for_a_session_is_named() {
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let cluster = cluster(&[&vault], "edge", Duration::from_secs(3));
     let sealing = Sealing::start(cluster, home(), identity, 1);
-    let error = sealing.put(vec![record(1)], 1).await.expect_err("no space");
+    let error = put(&sealing, vec![record(1)]).await.expect_err("no space");
     assert!(error.to_string().contains("are full"), "{error}");
 }
 
@@ -784,7 +747,7 @@ async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {
         Procedure::ReadLastingCertificates => lasting.clone(),
         Procedure::OpenSession => answer(&Accepted),
         Procedure::SessionStatus => answer(&SessionState::Confirmed),
-        Procedure::AppendRecords => stored(),
+        Procedure::AppendBlocks => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
 
@@ -818,7 +781,7 @@ async fn the_numbers_and_addresses_of_a_call_share_one_entry() {
         vec![record(3), address(4), record(5)],
     ] {
         let expected = vec![Sealed::Stored; records.len()];
-        assert_eq!(sealing.put(records, 1).await.expect("sealed"), expected);
+        assert_eq!(put(&sealing, records).await.expect("sealed"), expected);
     }
     assert_eq!(vault.take_lists(), [1, 1, 2]);
 }
@@ -830,10 +793,10 @@ async fn addresses_do_not_wait_for_the_session_of_phone_numbers() {
         while sealing.queued() == 0 {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
-        sealing.put(vec![address(2)], 1).await
+        put(&sealing, vec![address(2)]).await
     };
     tokio::select! {
-        number = sealing.put(vec![record(1)], 1) => panic!("the number came first: {number:?}"),
+        number = put(&sealing, vec![record(1)]) => panic!("the number came first: {number:?}"),
         results = addresses => assert_eq!(results.expect("sealed"), [Sealed::Stored]),
     }
 }
@@ -843,7 +806,7 @@ async fn addresses_do_not_wait_for_the_session_of_phone_numbers() {
 #[tokio::test]
 async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
     let (_vault, sealing) = keeping_numbers(answer(&World::new().certificates())).await;
-    let refused = sealing.put(vec![record(1)], 1).await.expect_err("no keys");
+    let refused = put(&sealing, vec![record(1)]).await.expect_err("no keys");
     assert!(
         refused
             .to_string()
@@ -851,10 +814,12 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
         "{refused}"
     );
 
-    let results = sealing.put(vec![record(1), address(2), record(3)], 1).await;
-    assert_eq!(
-        results.expect("one is stored"),
-        [Sealed::Unknown, Sealed::Stored, Sealed::Unknown]
+    let records =
+        [record(1), address(2), record(3)].map(|record| PreparedRecord::new(home(), record, 1));
+    let results = store(vec![&sealing], records.into()).await;
+    assert!(
+        matches!(results[..], [Err(_), Ok(address), Err(_)] if address.sealed == Sealed::Stored),
+        "{results:?}"
     );
 
     let fault = sealing.number_fault().expect("the edge reports it");

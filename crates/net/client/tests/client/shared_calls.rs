@@ -35,8 +35,6 @@ enum Fault {
     Unanswered,
     /// The vault refuses the stream.
     NoStreams,
-    /// The vault knows neither the stream nor the call.
-    TooOld,
 }
 
 struct MockVault {
@@ -85,7 +83,6 @@ impl Handler for MockVault {
             .expect("not poisoned")
             .push(vec![partition]);
         Box::pin(std::future::ready(match self.fault {
-            Fault::TooOld => refuse(&unknown_operation(procedure)),
             Fault::Unanswered => refuse(&Refusal::Overloaded),
             _ => Ok(encode(&results_of(partition))),
         }))
@@ -100,7 +97,7 @@ impl Handler for MockVault {
         _receiver: StreamReceiver,
     ) -> BoxFuture<'_, TransportResult<()>> {
         Box::pin(async move {
-            if matches!(self.fault, Fault::NoStreams | Fault::TooOld) {
+            if self.fault == Fault::NoStreams {
                 return refuse(&unknown_operation(operation));
             }
 
@@ -247,13 +244,4 @@ async fn calls_go_alone_if_the_vault_refuses_the_stream() {
     let mut messages = setting.messages();
     messages.sort();
     assert_eq!(messages, [[0], [1], [2]]);
-}
-
-#[tokio::test]
-async fn a_vault_that_is_too_old_does_not_get_every_block_twice() {
-    let setting = Setting::new(Fault::TooOld).await;
-    for _ in 0..3 {
-        assert!(matches!(setting.append(0).await, Err(SendError::TooOld(_))));
-    }
-    assert_eq!(setting.messages(), [[0]]);
 }

@@ -4,12 +4,13 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use bailiwick_api::numbers::EndNumbers;
+use bailiwick_api::numbers::ReportEndings;
 use bailiwick_api::root::RootStatus;
 use bailiwick_client::{Cluster, calls};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::authorisation::{Action, Authorisation};
-use bailiwick_envelope::numbers::EndingOutcome;
+use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
+use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_transport::Procedure;
 use bailiwick_types::{Minute, SubjectPseudonym, codec};
 use tokio::net::TcpListener;
@@ -40,18 +41,19 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
                 answer(&status)
             }
             _ => {
-                let Ok((message, signed)) = codec::decode::<(EndNumbers, Authorisation)>(payload)
+                let Ok((message, signed)) =
+                    codec::decode::<(ReportEndings, Authorisation)>(payload)
                 else {
                     return rejected("signature-needed");
                 };
 
-                let action = Action::EndNumbers(message.endings);
+                let action = Action::ReportEndings(None, message.endings);
                 if signed.verify((log.origin, home()), &action).is_err() {
                     rejected("signature-invalid")
                 } else if log_time.since(signed.signed_at) > Duration::from_secs(600) {
                     rejected("signature-expired")
                 } else {
-                    answer(&vec![EndingOutcome::Ended])
+                    answer(&Vec::<EndingReceipt>::new())
                 }
             }
         }
@@ -66,16 +68,18 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
 
 /// Ends a number, and returns how many commands that took.
 async fn commands_for_an_ending(vault: &Vault, edge: &Cluster) -> usize {
-    let before = vault.asked(Procedure::EndNumbers).len();
-    let endings = vec![(SubjectPseudonym(Default::default()), Minute(1))];
-    let action = Action::EndNumbers(endings.clone());
-    let message = EndNumbers {
-        shard: home(),
-        endings,
-    };
-    let reply = edge.send_signed(home(), calls::END_NUMBERS, message, action);
-    assert_eq!(reply.await.expect("ended"), [EndingOutcome::Ended]);
-    vault.asked(Procedure::EndNumbers).len() - before
+    let before = vault.asked(Procedure::ReportEndings).len();
+    let at = EventTime::new(Minute(1), Rank::NONE);
+    let endings = vec![Ending::new(
+        SubjectPseudonym([1; 16]),
+        at,
+        EndingKind::AnyNumber,
+    )];
+    let action = Action::ReportEndings(None, endings.clone());
+    let message = ReportEndings::new(home(), None, endings);
+    let reply = edge.send_signed(home(), calls::REPORT_ENDINGS, message, action);
+    reply.await.expect("the signature is accepted");
+    vault.asked(Procedure::ReportEndings).len() - before
 }
 
 #[tokio::test]

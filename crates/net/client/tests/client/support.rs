@@ -10,16 +10,18 @@ use bailiwick_api::Refusal;
 use bailiwick_api::blocks::{AppendBlocks, BlockResult};
 use bailiwick_api::cluster::{ClusterDescription, GroupDescription, RefusingGroup};
 use bailiwick_api::log::{LogPage, ReadLog};
-use bailiwick_api::session::{Certificates, LoggedCertificate, RecordsStored};
+use bailiwick_api::session::{CertificateList, Certificates, LoggedCertificate, RecordsStored};
 use bailiwick_client::calls::unknown_operation;
+use bailiwick_client::sealing::{PreparedRecord, Sealed, Sealing, SealingError, store};
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_envelope::certificate::{
     CertificateBody, Committee, KeyCertificate, Member, MemberSignature, Period,
 };
 use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::{IdentityKey, SUITE, SigningKey};
-use bailiwick_threshold::DecapsulationKey;
+use bailiwick_threshold::{DecapsulationKey, RecordToSeal};
 use bailiwick_tlog::{
     Checkpoint, MerkleTree, SignedCheckpoint, cosign, leaf_hash, sign_checkpoint,
 };
@@ -83,6 +85,43 @@ pub(crate) fn rejected<T>(code: &str) -> Result<T, Refusal> {
     })
 }
 
+/// The reply to a call that has one block, whose records are all new.
+pub(crate) fn stored() -> Answer {
+    answer(&[BlockResult::Ok(RecordsStored::default())].to_vec())
+}
+
+/// Returns the only block of a call of `Procedure::AppendBlocks`.
+pub(crate) fn only_block(payload: &Bytes) -> Bytes {
+    let mut message: AppendBlocks = codec::decode(payload).expect("blocks");
+    assert_eq!(message.blocks.len(), 1);
+    message.blocks.remove(0).wire
+}
+
+/// Returns the reply to a call that lists all key certificates.
+pub(crate) fn only_page(certificates: &Certificates) -> CertificateList {
+    CertificateList {
+        valid: certificates.valid.clone(),
+        checkpoint: certificates.checkpoint.clone(),
+        last: 1,
+        more: false,
+    }
+}
+
+/// Stores records without tags. Fails with the first error if any of them is not stored.
+pub(crate) async fn put(
+    sealing: &Sealing,
+    records: Vec<RecordToSeal>,
+) -> Result<Vec<Sealed>, SealingError> {
+    let records = records
+        .into_iter()
+        .map(|record| PreparedRecord::new(home(), record, 1));
+    let results = store(vec![sealing], records.collect()).await;
+    results
+        .into_iter()
+        .map(|result| Ok(result?.sealed))
+        .collect()
+}
+
 type Script = dyn Fn(Procedure, &Bytes) -> Answer + Send + Sync;
 
 /// A call handler that answers from a script, and records the calls that it receives.
@@ -108,8 +147,8 @@ impl Handler for Scripted {
         payload: Bytes,
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Bytes, bailiwick_transport::Refusal>> {
-        if let (Procedure::ReadRefusingGroups, Some(group)) = (operation, self.refusing.get()) {
-            let groups = codec::encode(&vec![*group]).expect("encodes");
+        if operation == Procedure::ReadRefusingGroups {
+            let groups = codec::encode(&Vec::from_iter(self.refusing.get())).expect("encodes");
             return Box::pin(async move { Ok(groups.into()) });
         }
         if let (Procedure::AppendBlocks, Some(lists)) = (operation, self.lists.get()) {
@@ -187,7 +226,7 @@ impl Vault {
             certificate,
             listener,
             move |operation, payload| match operation {
-                Procedure::ReadRetention => Err(unknown_operation(operation)),
+                Procedure::ReadRetention => answer(&None::<RetentionTerms>),
                 _ => script(operation, payload),
             },
         )

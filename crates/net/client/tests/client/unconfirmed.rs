@@ -8,9 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::cluster::Accepted;
-use bailiwick_api::session::{
-    AppendRecords, ConfirmSession, HeldSession, OpenSession, RecordsStored,
-};
+use bailiwick_api::session::{ConfirmSession, HeldSession, OpenSession};
 use bailiwick_client::Cluster;
 use bailiwick_client::sealing::{MemoryHighWater, Sealed, Sealing};
 use bailiwick_envelope::block::SealedBlock;
@@ -22,7 +20,9 @@ use bytes::Bytes;
 use tokio::net::TcpListener;
 
 use crate::sealing::{identity, record};
-use crate::support::{Answer, Vault, World, answer, cluster, directory, home, rejected};
+use crate::support::{
+    Answer, Vault, World, answer, cluster, directory, home, only_block, put, rejected, stored,
+};
 
 /// The deadline of a call, which is also how long another voter may lag.
 const DEADLINE: Duration = Duration::from_secs(2);
@@ -49,16 +49,15 @@ impl Group {
                 answer(&Accepted)
             }
             Procedure::SessionStatus => answer(&SessionState::Confirmed),
-            Procedure::AppendRecords => {
-                let message: AppendRecords = codec::decode(payload).expect("a block");
-                let block = SealedBlock::from_wire(&message.block).expect("a block");
+            Procedure::AppendBlocks => {
+                let block = SealedBlock::from_wire(&only_block(payload)).expect("a block");
                 let place = (block.manifest.sid, block.manifest.block);
                 if place.1 > 0 && !self.blocks.contains_key(&(place.0, place.1 - 1)) {
                     return rejected(RejectionCode::BlockOutOfOrder.as_str());
                 }
 
                 self.blocks.insert(place, block.manifest.hash());
-                answer(&RecordsStored::default())
+                stored()
             }
             Procedure::ConfirmSession => {
                 let asked: ConfirmSession = codec::decode(payload).expect("a question");
@@ -179,9 +178,7 @@ impl Voters {
     }
 
     async fn put(&self, number: u16) {
-        let results = self
-            .sealing
-            .put(vec![record(number)], 1)
+        let results = put(&self.sealing, vec![record(number)])
             .await
             .expect("sealed");
         assert_eq!(results, [Sealed::Stored]);
@@ -199,13 +196,13 @@ impl Voters {
 #[tokio::test]
 async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
     undisturbed(async || {
-        let voters = Voters::start(&[Procedure::AppendRecords], 0, DEADLINE).await;
+        let voters = Voters::start(&[Procedure::AppendBlocks], 0, DEADLINE).await;
         voters.put(1).await;
         voters.put(2).await;
 
-        let swallowed = voters.first.asked(Procedure::AppendRecords);
+        let swallowed = voters.first.asked(Procedure::AppendBlocks);
         assert_eq!(swallowed.len(), 2, "the liar was believed");
-        let sent_again = |voters: &Voters| voters.second.asked(Procedure::AppendRecords);
+        let sent_again = |voters: &Voters| voters.second.asked(Procedure::AppendBlocks);
         voters
             .until("they are sent again", |voters| {
                 sent_again(voters).len() == 2
@@ -218,7 +215,7 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
         // lead.
         voters.put(3).await;
         assert_eq!(sent_again(&voters).len(), 3);
-        assert_eq!(voters.first.asked(Procedure::AppendRecords).len(), 2);
+        assert_eq!(voters.first.asked(Procedure::AppendBlocks).len(), 2);
     })
     .await;
 }
@@ -226,11 +223,11 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
 #[tokio::test]
 async fn nothing_is_sealed_under_a_session_that_one_vault_alone_calls_open() {
     undisturbed(async || {
-        let swallowed = &[Procedure::OpenSession, Procedure::AppendRecords];
+        let swallowed = &[Procedure::OpenSession, Procedure::AppendBlocks];
         let voters = Voters::start(swallowed, 0, DEADLINE).await;
         voters.put(1).await;
-        assert!(voters.first.asked(Procedure::AppendRecords).is_empty());
-        assert_eq!(voters.second.asked(Procedure::AppendRecords).len(), 1);
+        assert!(voters.first.asked(Procedure::AppendBlocks).is_empty());
+        assert_eq!(voters.second.asked(Procedure::AppendBlocks).len(), 1);
         assert_eq!(voters.sealing.contradictions(), 1);
     })
     .await;
@@ -261,7 +258,7 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
         let about_block = questions.iter().filter(|question| names_block(question));
         assert!(about_block.count() >= 2, "it was asked again");
         assert_eq!(voters.sealing.contradictions(), 0);
-        assert!(voters.second.asked(Procedure::AppendRecords).is_empty());
+        assert!(voters.second.asked(Procedure::AppendBlocks).is_empty());
     })
     .await;
 }
@@ -280,8 +277,8 @@ async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
                 voters.sealing.unconfirmed().is_zero()
             })
             .await;
-        assert_eq!(voters.first.asked(Procedure::AppendRecords).len(), 2);
-        assert!(voters.second.asked(Procedure::AppendRecords).is_empty());
+        assert_eq!(voters.first.asked(Procedure::AppendBlocks).len(), 2);
+        assert!(voters.second.asked(Procedure::AppendBlocks).is_empty());
         assert_eq!(reloaded.contradictions(), 1, "the loss raises the alarm");
     })
     .await;

@@ -26,7 +26,6 @@ use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use crate::clock;
-use crate::compat::reports_damage;
 use crate::http::{self, Reply, reply, text_reply};
 use crate::service::listen;
 
@@ -144,10 +143,9 @@ pub struct HealthReport {
     /// The problems that do not stop the service from being ready, one line each.
     #[serde(default)]
     pub degraded: Vec<String>,
-    /// Whether the service is a vault with a damaged replica. Earlier releases do not report it, so
-    /// use [`Self::has_damage`].
+    /// Whether the service is a vault with a damaged replica.
     #[serde(default)]
-    pub damaged: Option<bool>,
+    pub damaged: bool,
     /// The program's version.
     pub version: String,
     /// The service's current time, in seconds since 1970.
@@ -157,12 +155,6 @@ pub struct HealthReport {
 }
 
 impl HealthReport {
-    /// Returns whether the service is a vault with a damaged replica.
-    pub fn has_damage(&self) -> bool {
-        self.damaged
-            .unwrap_or_else(|| self.missing.iter().any(|line| reports_damage(line)))
-    }
-
     fn from_service(service: &dyn Health, accepts_partial: bool) -> Self {
         let missing = if accepts_partial && service.serves_in_part() {
             Vec::new()
@@ -186,7 +178,7 @@ impl HealthReport {
             standby: state == HealthState::Standby,
             missing,
             degraded,
-            damaged: Some(service.has_damage()),
+            damaged: service.has_damage(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             server_time_utc: clock::now().seconds(),
             cluster_id: service.cluster().map(|cluster| cluster.to_string()),

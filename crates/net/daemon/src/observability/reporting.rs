@@ -195,7 +195,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
             )
         });
 
-        // Vaults that are down, or too old for any report, are left out.
+        // Vaults that are down are left out.
         let answers: Vec<ReportAnswer> = join_all(calls).await.into_iter().flatten().collect();
         if !answers.is_empty() {
             let differing = answers.iter().flat_map(|answer| &answer.other_trust);
@@ -220,16 +220,9 @@ async fn send(
     timed: TimedReport,
 ) -> Result<ReportAnswer, SendError> {
     let call = calls::REPORT_HEALTH;
-    let sent = cluster.send_to_member_of(hosted, address, call, &timed, REPORT_PERIOD);
-    match sent.await {
-        Err(SendError::TooOld(_)) => {
-            let call = calls::REPORT_SERVICE;
-            let report = &timed.report;
-            let sent = cluster.send_to_member_of(hosted, address, call, report, REPORT_PERIOD);
-            sent.await
-        }
-        answer => answer,
-    }
+    cluster
+        .send_to_member_of(hosted, address, call, &timed, REPORT_PERIOD)
+        .await
 }
 
 /// Returns the addresses of the voters of these jurisdictions' home groups, each with the

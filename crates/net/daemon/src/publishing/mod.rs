@@ -114,7 +114,7 @@ pub async fn list_manifests(
     let mut answered = 0;
     let mut until = Instant::now() + ASK_TIMEOUT;
     while let Ok(Some((address, reply))) = timeout_at(until, calls.next()).await {
-        // Vaults that are down, or of an earlier release, are left out.
+        // Vaults that are down are left out.
         let Ok(listed) = reply else { continue };
         answered += 1;
         if answered == enough {

@@ -8,7 +8,7 @@ use bailiwick_client::edge_http::EdgeFailure;
 use bailiwick_client::named::FindError;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::reviewer::ReviewError;
-use bailiwick_client::{CallFailure, SendError};
+use bailiwick_client::{CallFailure, SendError, VaultRefusal};
 use bailiwick_daemon::failure::{Failure, FailureKind, chain};
 use bailiwick_transport::{Procedure, allowed};
 use bailiwick_types::PeerRole;
@@ -49,21 +49,21 @@ pub fn edge_failure(error: &EdgeFailure) -> Failure {
 
 impl ToFailure for SendError {
     fn to_failure(&self, what: &str) -> Failure {
-        match self {
-            SendError::TooOld(_) => Failure::refused(
-                what,
-                self.to_string(),
-                "upgrade all vaults first; `bailiwick status` shows their versions",
-            ),
-            other => CallFailure::from(other.clone()).to_failure(what),
-        }
+        CallFailure::from(self.clone()).to_failure(what)
     }
 }
 
 impl ToFailure for CallFailure {
     fn to_failure(&self, what: &str) -> Failure {
         match self {
-            CallFailure::Refused(refusal) => Failure::from_refusal(what, refusal),
+            CallFailure::Refused(refusal) => match refusal.into() {
+                VaultRefusal::TooOld { .. } => Failure::refused(
+                    what,
+                    self.to_string(),
+                    "upgrade all vaults first; `bailiwick status` shows their versions",
+                ),
+                _ => Failure::from_refusal(what, refusal),
+            },
             CallFailure::NotAuthorised(operation) => Failure::refused(
                 what,
                 format!("this profile's role may not call {operation}"),

@@ -135,7 +135,13 @@ impl Problem {
             }
             Refusal::Unknown => problem(StatusCode::SERVICE_UNAVAILABLE, "call", "outcome_unknown"),
             Refusal::NoSuchShard(_) => problem(StatusCode::NOT_FOUND, "jurisdiction", "not_served"),
-            Refusal::NotFound(_) => problem(StatusCode::NOT_FOUND, "request", "not_found"),
+            Refusal::NotFound(_) => match refusal.into() {
+                VaultRefusal::TooOld { .. } => {
+                    let reason = "a vault is too old for this call: upgrade all vaults";
+                    Self::new(StatusCode::BAD_GATEWAY, "service", "version", reason)
+                }
+                _ => problem(StatusCode::NOT_FOUND, "request", "not_found"),
+            },
             Refusal::Rejected { code, .. } if *code == RejectionCode::NotEnrolled => {
                 problem(StatusCode::FORBIDDEN, "jurisdiction", code.as_str())
             }
@@ -227,5 +233,25 @@ mod tests {
             assert_eq!(problem.status, StatusCode::CONFLICT);
             assert_eq!(*problem.error, FieldError::new(field, code, reason).into());
         }
+    }
+
+    #[test]
+    fn the_number_of_matches_has_a_field_of_its_own() {
+        let refusal = VaultRefusal::OverCap {
+            found: 140,
+            cap: 100,
+        };
+        let problem = Problem::from_vault_refusal(&refusal.into());
+        assert_eq!(problem.error.matched, Some(140));
+    }
+
+    #[test]
+    fn a_vault_that_is_too_old_does_not_make_a_request_unknown() {
+        let code = |text: &str| {
+            let problem = Problem::from_vault_refusal(&Refusal::NotFound(text.to_owned()));
+            problem.error.basic.code.as_str().to_owned()
+        };
+        assert_eq!(code("operation read-losses there"), "version");
+        assert_eq!(code("request 25388b61"), "not_found");
     }
 }

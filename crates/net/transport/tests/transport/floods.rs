@@ -105,10 +105,10 @@ async fn oversized_payloads_are_refused_before_sending() {
     let length = MESSAGE_BYTES + 1;
     let over = Bytes::from(vec![0; length]);
     let called = client
-        .call(Procedure::AppendBlock, over.clone(), SOON)
+        .call(Procedure::AppendBlocks, over.clone(), SOON)
         .await;
     assert_eq!(called, Err(CallError::TooLarge { length }));
-    let opened = client.open(Procedure::AppendBlock, over).await;
+    let opened = client.open(Procedure::AppendBlocks, over).await;
     assert!(matches!(opened, Err(CallError::TooLarge { .. })));
     others_unaffected(&client).await;
 }
@@ -227,7 +227,7 @@ async fn malformed_frames_close_their_connection_only() {
 async fn data_beyond_the_credit_closes_the_connection() {
     let rig = Rig::new(ServerOptions::default()).await;
     let mut stream = greeted(&rig).await;
-    let open = frame(5, Procedure::AppendBlock.code(), 1, 0, b"");
+    let open = frame(5, Procedure::AppendBlocks.code(), 1, 0, b"");
     stream.write_all(&open).await.expect("writes");
     let data = frame(6, 0, 1, 0, &vec![0; 256 * 1024]);
     for _ in 0..12 {
@@ -314,7 +314,7 @@ async fn slow_clients_that_never_read_are_dropped() {
     let honest = rig.client("spiffe://bailiwick.example/edge/honest").await;
     let mut stream = greeted(&rig).await;
     let payload = vec![0; 1 << 20];
-    let call = frame(2, Procedure::AppendBlock.code(), 9, 60_000, &payload);
+    let call = frame(2, Procedure::AppendBlocks.code(), 9, 60_000, &payload);
     let flood = async { while stream.write_all(&call).await.is_ok() {} };
 
     let counters = rig.server.counters();

@@ -268,7 +268,7 @@ async fn certificates_of_the_wrong_role_reach_no_handler() {
     for operation in [
         Procedure::RaftAppend,
         Procedure::PutPartial,
-        Procedure::ReadCiphertext,
+        Procedure::ReadWholeRecords,
         Procedure::Decide,
     ] {
         assert!(client.call(operation, Bytes::new(), SOON).await.is_err());

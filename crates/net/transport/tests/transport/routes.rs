@@ -126,7 +126,7 @@ async fn a_relayed_connection_is_between_its_two_ends() {
     // A message larger than the stream's window passes in both directions.
     let block = Bytes::from(vec![7; 3 << 20]);
     let echoed = relayed
-        .call(Procedure::AppendBlock, block.clone(), SOON)
+        .call(Procedure::AppendBlocks, block.clone(), SOON)
         .await;
     assert!(echoed.expect("answers") == block);
 

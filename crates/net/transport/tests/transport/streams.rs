@@ -92,7 +92,7 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
     let rig = Rig::new(ServerOptions::default()).await;
     let client = rig.client(EDGE).await;
     let (mut sender, _receiver) = client
-        .open(Procedure::AppendBlock, Bytes::new())
+        .open(Procedure::AppendBlocks, Bytes::new())
         .await
         .expect("opens");
 

@@ -213,7 +213,7 @@ pub(crate) struct Behaviours {
     pub(crate) gate: Semaphore,
     /// The number of calls and streams currently running in the handler.
     pub(crate) running: AtomicUsize,
-    /// The number of messages that the `AppendBlock` streams have read, or the `Directory` streams
+    /// The number of messages that the `AppendBlocks` streams have read, or the `Directory` streams
     /// have sent.
     pub(crate) read: AtomicUsize,
 }
@@ -283,7 +283,7 @@ impl Handler for TestHandler {
                     self.0.gate.acquire().await.expect("open gate").forget();
                     Ok(())
                 }
-                Procedure::AppendBlock => {
+                Procedure::AppendBlocks => {
                     self.0.gate.acquire().await.expect("open gate").forget();
                     while let Ok(Some(_)) = receiver.recv().await {
                         self.0.read.fetch_add(1, Ordering::SeqCst);

@@ -269,10 +269,8 @@ impl Coverage {
 /// Returns whether a jurisdiction will never list its requests to this caller, so that trying again
 /// would not help.
 fn is_out_of_reach(error: &SendError) -> bool {
-    matches!(
-        error,
-        SendError::TooOld(_) | SendError::Failed(CallFailure::NotAuthorised(_))
-    ) || error.rejection_code() == Some(&RejectionCode::NotEnrolled)
+    matches!(error, SendError::Failed(CallFailure::NotAuthorised(_)))
+        || error.rejection_code() == Some(&RejectionCode::NotEnrolled)
 }
 
 /// Returns the pseudonyms under which a request can name a target of an order.
@@ -477,7 +475,7 @@ mod tests {
         });
 
         for (error, is_skipped) in [
-            (SendError::TooOld("the call".to_owned()), true),
+            (SendError::TooOld("the call".to_owned()), false),
             (not_enrolled, true),
             (not_authorised, true),
             (timeout, false),

@@ -21,7 +21,7 @@ use bailiwick_answer::last_address::LastAddressSearch;
 use bailiwick_answer::package::{AccountName, AnswerRecord};
 use bailiwick_answer::{Heading, Language, pdf};
 use bailiwick_client::Cluster;
-use bailiwick_client::compat::try_log_answer;
+use bailiwick_client::recipient::log_answer;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::ScopeLine;
@@ -36,7 +36,6 @@ use super::encryption::AuthorityCertificate;
 use super::handout::Handout;
 use super::other_ports;
 use super::thefts::Thefts;
-use crate::compat::may_hide_numbers;
 use crate::confirmations::Confirmations;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::{self, People, Person, subjects, unnamed};
@@ -157,9 +156,7 @@ impl Answer {
 
         let declared = read_declared(cluster, view).await?;
         let mut answer = Self::with_note(profile, view, options, note.unwrap_or_default())?;
-        let hides_numbers = may_hide_numbers(cluster, view, &declared).await;
         answer.set_thefts(declared, view);
-        answer.cover.may_lack_records |= hides_numbers;
 
         let retractions = Retractions::for_answer(cluster, view, answer.is_found).await?;
         let lines = answer.lines_with_search(view);
@@ -777,7 +774,7 @@ impl Answer {
     ) -> Result<Written, Failure> {
         let mut package = self.make(kept)?;
         let jurisdiction = view.request.jurisdiction;
-        let is_logged = try_log_answer(cluster, jurisdiction, view.id, package.manifest())
+        log_answer(cluster, jurisdiction, view.id, package.manifest())
             .await
             .or_fail("could not log the answer")?;
 
@@ -791,7 +788,6 @@ impl Answer {
         Ok(Written {
             warning: pdf::warning(&package.escaped),
             records: package.records,
-            is_logged,
         })
     }
 }
@@ -801,8 +797,6 @@ impl Answer {
 pub struct Written {
     /// How many records the package contains.
     pub records: usize,
-    /// Whether the log names the package. Vault nodes of an earlier release cannot log it.
-    pub is_logged: bool,
     /// A warning if the PDF cannot show some characters.
     pub warning: Option<String>,
 }

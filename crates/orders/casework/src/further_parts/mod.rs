@@ -31,7 +31,6 @@ use futures::future::{BoxFuture, join_all};
 use tokio::time::timeout;
 
 use self::choice::{KnownPart, KnownParts};
-use crate::compat::knows_further_parts;
 use crate::same_case::{may_share_order, others_of_case};
 
 /// How long to wait for one jurisdiction.
@@ -203,12 +202,6 @@ pub fn count_once<'a>(
             Some(TicketPriority::Emergency) => EMERGENCY_PATIENCE,
             _ => PATIENCE,
         };
-
-        // If the version cannot be read, the vaults' answers to the notes decide.
-        let is_known = timeout(patience, knows_further_parts(cluster)).await;
-        if matches!(is_known, Ok(Ok(false))) {
-            return Ok(());
-        }
 
         if !jurisdictions.contains(&own) {
             jurisdictions.push(own);

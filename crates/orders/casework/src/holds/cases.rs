@@ -2,15 +2,14 @@
 
 use bailiwick_api::desk::{HoldCase, HoldCases, HoldDetail, HoldSigned};
 use bailiwick_api::hold::HoldView;
-use bailiwick_client::compat::read_open_holds;
 use bailiwick_client::holds::{read_hold, read_holds};
-use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::hold::{HoldAction, SignedHoldDecision};
 use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_service::http::Problem;
-use bailiwick_types::{HoldId, Jurisdiction, Name, Role, Slot};
+use bailiwick_types::{HoldId, Jurisdiction, Name, Role, ShardId, Slot};
 use futures::future::join_all;
 
 use super::statement;
@@ -139,7 +138,11 @@ async fn list_in(
     listing: Listing,
 ) -> Result<Vec<HoldView>, CallFailure> {
     if listing == Listing::Urgent {
-        return read_open_holds(cluster, jurisdiction).await;
+        let home = ShardId::home(jurisdiction);
+        return Ok(cluster
+            .send(home, calls::READ_OPEN_HOLDS, &home)
+            .await?
+            .holds);
     }
     read_holds(cluster, jurisdiction).await
 }

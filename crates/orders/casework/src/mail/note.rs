@@ -7,7 +7,7 @@
 //! people. The desk itself holds the records back, and no approver's check depends on the note.
 
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
-use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use super::messages::SenderCheck;
 use crate::losses::READ_TIMEOUT;
 
-/// The note is this part of the order's first file. No file has more than 33 parts, and every
-/// release that stores parts lets intake replace one while the request is open.
+/// The note is this part of the order's first file. No file has more than 33 parts, and intake may
+/// replace a part while the request is open.
 const NOTE_PART: u8 = u8::MAX;
 
 /// What the desk knows about the e-mails of a request's case.
@@ -109,7 +109,7 @@ impl MailNote {
         let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
         match tokio::time::timeout(READ_TIMEOUT, reading).await {
             Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
-            Ok(Ok(None) | Err(SendError::TooOld(_))) => Some(Self::default()),
+            Ok(Ok(None)) => Some(Self::default()),
             _ => None,
         }
     }

@@ -18,7 +18,7 @@ pub enum EarlierOwner {
     Yes,
     /// The vaults have none on record.
     No,
-    /// The vaults did not answer in time, or run an earlier release.
+    /// The vaults did not answer in time.
     Unknown,
 }
 

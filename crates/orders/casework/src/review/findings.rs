@@ -31,11 +31,7 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
     };
 
     let jurisdiction = request.jurisdiction;
-    let thefts = match ask_partition(cluster, ShardId::home(jurisdiction)).await {
-        // Earlier releases do not tell reviewers about thefts.
-        Err(CallFailure::NotAuthorised(_)) => Vec::new(),
-        thefts => thefts?,
-    };
+    let thefts = ask_partition(cluster, ShardId::home(jurisdiction)).await?;
     if !may_have_hidden(&thefts, view.logged_at) {
         return Ok(false);
     }

@@ -74,8 +74,6 @@ pub(super) struct FileCounts {
     pub(super) total: usize,
     /// The files that were submitted with the request.
     pub(super) small: usize,
-    /// The small files that the vaults stored.
-    pub(super) small_stored: usize,
     /// The large files that fit into the request's room.
     pub(super) large: usize,
 }
@@ -86,7 +84,7 @@ pub(super) fn missing_files_warning(
     counts: &FileCounts,
     uploads: &[Result<(), CallFailure>],
 ) -> Option<Warning> {
-    let kept = counts.small_stored + uploads.iter().flatten().count();
+    let kept = counts.small + uploads.iter().flatten().count();
     if kept >= counts.total {
         return None;
     }
@@ -101,8 +99,6 @@ pub(super) fn missing_files_warning(
         MissingFilesCause::UploadFailed(failure.clone())
     } else if let Some(&refusal) = refusals.first() {
         MissingFilesCause::UploadRefused(refusal.clone())
-    } else if counts.small_stored < counts.small {
-        MissingFilesCause::OldVaults
     } else if uploads.len() < counts.large {
         MissingFilesCause::RequestEnded
     } else {

@@ -28,8 +28,6 @@ pub enum SubmissionError {
     /// The order has no officer's signature, the policy accepts no call-back, and no file is small
     /// enough for the approvers to verify its seal. They would refuse the order permanently.
     Unverifiable,
-    /// The order asks for the last address, and a vault is too old for that.
-    LastAddressTooOld,
     /// The order asks for the last address, and has opened another minute of an account, or still
     /// may.
     SecondMinute,
@@ -108,11 +106,6 @@ impl From<SubmissionError> for Failure {
                 "nothing was entered",
                 "no officer signed the order, and the files with the authority's seal are larger than 1 MiB",
                 "ask the authority for a smaller file, or for the order signed by its officer",
-            ),
-            SubmissionError::LastAddressTooOld => Self::refused(
-                "nothing was entered",
-                "the order asks for the last address, and a vault is too old for that",
-                "enter it again when the operators have upgraded all vaults and approvers",
             ),
             SubmissionError::SecondMinute => Self::refused(
                 "nothing was entered",

@@ -5,11 +5,9 @@ use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::Canonical;
 use bailiwick_policy::lead::Leads;
 use bailiwick_policy::panel::demanding_panel;
-use bailiwick_policy::vocabulary::Conflict;
 use bailiwick_policy::{IntakeFindings, Order, Policy};
 use futures::future::BoxFuture;
 
-use crate::compat::reads_panel_mark;
 use crate::entry::Entered;
 
 /// If the request is its order's lead, this demands the rights panel where another accepting
@@ -17,7 +15,7 @@ use crate::entry::Entered;
 /// id.
 ///
 /// # Errors
-/// Returns [`CallFailure`] if the vaults do not list their jurisdictions or their version.
+/// Returns [`CallFailure`] if the vaults do not list their jurisdictions.
 pub fn adapt_lead<'a>(
     cluster: &'a Cluster,
     mut entered: Entered,
@@ -38,9 +36,7 @@ pub fn adapt_lead<'a>(
             let leads = Leads::new(policies, served);
             if [leads.of_order(&order), leads.of_search(&order)].contains(&Some(here)) {
                 findings.has_missing_search = false;
-                if is_demanded {
-                    demand_panel(&mut findings, reads_panel_mark(cluster).await?);
-                }
+                findings.needs_panel_elsewhere |= is_demanded;
                 case.findings = findings.to_bytes();
                 entered.request.documents = entered.document.digest();
             }
@@ -48,37 +44,4 @@ pub fn adapt_lead<'a>(
 
         Ok(entered)
     })
-}
-
-/// An approver of an earlier release would refuse the order for the mark. While there may be one, a
-/// possible conflict of laws takes its place, which every release sends to the panel.
-fn demand_panel(findings: &mut IntakeFindings, is_mark_read: bool) {
-    if is_mark_read {
-        findings.needs_panel_elsewhere = true;
-    } else if findings.conflict == Some(Conflict::None) {
-        findings.conflict = Some(Conflict::Possible);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unfinished_upgrade_demands_the_panel_in_the_old_format_and_weakens_no_finding() {
-        for (conflict, is_mark_read, expected) in [
-            (Some(Conflict::None), true, Some(Conflict::None)),
-            (Some(Conflict::None), false, Some(Conflict::Possible)),
-            (Some(Conflict::Confirmed), false, Some(Conflict::Confirmed)),
-            (None, false, None),
-        ] {
-            let mut findings = IntakeFindings {
-                conflict,
-                ..IntakeFindings::default()
-            };
-            demand_panel(&mut findings, is_mark_read);
-            let found = (findings.conflict, findings.needs_panel_elsewhere);
-            assert_eq!(found, (expected, is_mark_read));
-        }
-    }
 }

@@ -162,7 +162,6 @@ pub fn submit<'a>(
             .await
             .map_err(|error| match error {
                 FitError::Lookup(failure) => SubmissionError::Lookup(failure),
-                FitError::TooOld => SubmissionError::LastAddressTooOld,
                 FitError::SecondMinute => SubmissionError::SecondMinute,
             })?;
 
@@ -203,12 +202,9 @@ pub fn submit<'a>(
             &thefts,
         );
 
-        let extensions = match &note {
-            Some(note) => note.extend(cluster, &mut entered.request).await,
-            None => Ok(None),
-        };
-
-        let extensions = extensions.map_err(SubmissionError::Lookup)?;
+        let extensions = note
+            .as_ref()
+            .and_then(|note| note.extend(&mut entered.request));
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
         } else {
@@ -275,7 +271,7 @@ pub fn submit<'a>(
         let proofs = usize::from(entered.found.is_some());
         let small_count = attachments.small.len() - proofs;
         let is_for_last_address = entered.request.asks_for_last_address();
-        let (view, stored) = intake
+        let view = intake
             .submit_extended(
                 (entered.request, extensions),
                 entered.ticket,
@@ -305,7 +301,6 @@ pub fn submit<'a>(
         let counts = attachments::FileCounts {
             total: files.len(),
             small: small_count,
-            small_stored: stored.saturating_sub(proofs),
             large: attachments.large.len(),
         };
         warnings.extend(missing_files_warning(&counts, &uploads));

@@ -87,25 +87,23 @@ fn an_unsigned_order_needs_a_small_file_or_a_call_back() {
 
 #[test]
 fn missing_files_are_explained_by_their_real_cause() {
-    let message = |total, small_stored, uploads: &[Result<(), CallFailure>]| {
+    let message = |total, uploads: &[Result<(), CallFailure>]| {
         let counts = FileCounts {
             total,
             small: 1,
-            small_stored,
             large: 2,
         };
         missing_files_warning(&counts, uploads).map(|warning| warning.to_string())
     };
 
     let refused = || Err(CallFailure::Refused(Refusal::NotFound("it".to_owned())));
-    assert_eq!(message(3, 1, &[Ok(()), Ok(())]), None);
+    assert_eq!(message(3, &[Ok(()), Ok(())]), None);
     for (message, kept, cause) in [
-        (message(4, 1, &[Ok(()), Ok(())]), "3 of", "32 MiB"),
-        (message(3, 1, &[]), "1 of", "has already ended"),
-        (message(3, 0, &[]), "0 of", "upgraded"),
-        (message(3, 1, &[Ok(()), refused()]), "2 of", "not accepted"),
+        (message(4, &[Ok(()), Ok(())]), "3 of", "32 MiB"),
+        (message(3, &[]), "1 of", "has already ended"),
+        (message(3, &[Ok(()), refused()]), "2 of", "not accepted"),
         (
-            message(4, 1, &[refused(), Err(timeout())]),
+            message(4, &[refused(), Err(timeout())]),
             "1 of",
             "timed out",
         ),

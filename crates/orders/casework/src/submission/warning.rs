@@ -106,10 +106,7 @@ pub enum MissingFilesCause {
     /// The request ended as soon as it was entered, so its large files were not sent.
     #[error("which has already ended")]
     RequestEnded,
-    /// The vaults run a release that keeps no files.
-    #[error("because the vaults have not been upgraded yet")]
-    OldVaults,
-    /// The vaults refused a large file. The request has just ended, or they run an earlier release.
+    /// The vaults refused a large file. The request has just ended.
     #[error("because a large file was not accepted ({0})")]
     UploadRefused(CallFailure),
     /// A large file did not reach the vaults.

@@ -31,7 +31,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::Policy;
-use bailiwick_service::http::Problem;
+use bailiwick_service::http::{ApiError, ApiErrorBody, Problem};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{HoldId, Jurisdiction, RequestId, RequestState, Role, Slot};
 use serde_json::{Value, json};
@@ -334,7 +334,7 @@ async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) 
         match enter(&desk, planned) {
             Ok(detail) => json!({"jurisdiction": jurisdiction, "entered": detail}),
             Err(error) => {
-                json!({"jurisdiction": jurisdiction, "status": 409, "problem": ErrorBody { error }})
+                json!({"jurisdiction": jurisdiction, "status": 409, "problem": ApiErrorBody { error }})
             }
         }
     };
@@ -343,7 +343,7 @@ async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) 
     Json(json!({"requests": requests})).into_response()
 }
 
-fn enter(desk: &Desk, planned: PlannedRequest) -> Result<RequestDetail, FieldError> {
+fn enter(desk: &Desk, planned: PlannedRequest) -> Result<RequestDetail, ApiError> {
     let Some(ask) = planned.request else {
         let found = planned.found.expect("it has one of the two");
         desk.found.lock().expect("unpoisoned").push(found);
@@ -360,7 +360,9 @@ fn enter(desk: &Desk, planned: PlannedRequest) -> Result<RequestDetail, FieldErr
     let is_own = planned.jurisdiction == germany();
     if is_own && found > cap {
         let message = format!("the scope selects {found} records, more than the cap of {cap}");
-        return Err(FieldError::new("request", "request-over-cap", &message));
+        let mut error = ApiError::from(FieldError::new("request", "request-over-cap", &message));
+        error.matched = Some(found);
+        return Err(error);
     }
 
     let mut entered = desk.entered.lock().expect("unpoisoned");

@@ -81,7 +81,6 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("second_minute", _) => CODE_SECOND_MINUTE,
         ("needs_time_of_issue", _) => CODE_NEEDS_TIME_OF_ISSUE,
         ("later_address", _) => CODE_LATER_ADDRESS,
-        ("upgrade_first", "last_address") => CODE_LAST_ADDRESS_TOO_OLD,
         _ => return for_request(code, last_part),
     })
 }

@@ -410,7 +410,7 @@ impl Desk {
         let is_again = ask.again == Some(true)
             || case.is_some_and(|case| case.mail.versions.has_answered_request);
         let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
-        let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
+        let entered = add_arrival(entered, arrived_at);
         let mut own = adapt_lead(&self.cluster, entered, policies.clone()).await?;
 
         // Approvers would otherwise take a correction with a later date for a new order.

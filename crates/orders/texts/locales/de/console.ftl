@@ -2151,7 +2151,6 @@ service_error-code-request-policy = Die Stelle hat nicht die geltenden Regeln. I
 service_error-code-second-minute = Diese Anordnung wurde schon für eine andere letzte Adresse eines Kontos erfasst. Wurde für dieses Ersuchen noch nichts freigegeben, ziehen Sie es zurück und erfassen Sie die Anordnung erneut. Andernfalls muss die Behörde für diese Adresse eine neue Anordnung erlassen. Verlangt der Vorgang weiter eine Erfassung, lassen Sie die IP-Adressen oder dieses Konto weg. Senden Sie dann die abschließende Antwort.
 service_error-code-needs-time-of-issue = Diese Anordnung nennt nur ein Datum. Adressen zählen daher nur bis zu einer früheren Erfassung mit demselben Aktenzeichen. Ist es eine neue Anordnung, fragen Sie die Behörde nach der Uhrzeit des Erlasses und erfassen Sie die Anordnung damit.
 service_error-code-later-address = Für ein Konto wurde inzwischen eine spätere Adresse gespeichert. Erfassen Sie die Anordnung noch einmal.
-service_error-code-last-address-too-old = Die Server können erst nach ihrer Aktualisierung nach der letzten Adresse suchen. Fragen Sie den Betrieb.
 service_error-code-request-too-many-open = Die Höchstzahl solcher Vorgänge ist erreicht. Erledigen Sie offene Vorgänge, oder versuchen Sie es morgen wieder.
 service_error-code-request-state = Der Vorgang ist inzwischen weiter, deshalb geht das nicht mehr. Öffnen Sie seine Seite erneut.
 service_error-code-own-request = Sie haben dieses Ersuchen eingetragen, also muss das jemand anderes tun.

@@ -2550,7 +2550,6 @@ service_error-code-request-policy = The desk does not have the policy that is in
 service_error-code-second-minute = This order was already entered for another last address of an account. If nothing has been released for that request, withdraw it and enter the order again. Otherwise the authority must issue a new order for that address. If the case still asks for an entry, leave out the IP addresses or that account. Then send the final answer.
 service_error-code-needs-time-of-issue = This order has only a date, so addresses count only up to an earlier entry with the same file number. If it is a new order, ask the authority for its time of issue, and enter it with that time.
 service_error-code-later-address = A later address of an account was stored in the meantime. Enter the order again.
-service_error-code-last-address-too-old = The servers cannot look for the last address until their upgrade is finished. Ask the operators.
 service_error-code-request-too-many-open = A limit on the number of such actions has been reached. Finish some open cases, or try again tomorrow.
 service_error-code-request-state = The case has moved on, so this is no longer possible. Open its page again.
 service_error-code-own-request = You entered this request, so somebody else must do this.

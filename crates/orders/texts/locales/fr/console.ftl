@@ -2147,7 +2147,6 @@ service_error-code-request-policy = Le bureau n'a pas les règles en vigueur. Pr
 service_error-code-second-minute = Cette injonction a déjà été saisie pour une autre dernière adresse d'un compte. Si rien n'a été libéré pour cette demande, retirez-la et saisissez de nouveau l'injonction. Sinon, l'autorité doit émettre une nouvelle injonction pour cette adresse. Si le dossier demande encore une saisie, omettez les adresses IP ou ce compte. Envoyez ensuite la réponse définitive.
 service_error-code-needs-time-of-issue = Cette injonction ne porte qu'une date. Les adresses ne comptent donc que jusqu'à une saisie antérieure sous la même référence. S'il s'agit d'une nouvelle injonction, demandez son heure d'émission à l'autorité, puis saisissez-la avec cette heure.
 service_error-code-later-address = Une adresse plus récente d'un compte a été stockée entre-temps. Saisissez de nouveau l'injonction.
-service_error-code-last-address-too-old = Les serveurs ne pourront rechercher la dernière adresse qu'après leur mise à niveau. Adressez-vous aux opérateurs.
 service_error-code-request-too-many-open = Le nombre maximal de ces opérations est atteint. Terminez des dossiers ouverts, ou réessayez demain.
 service_error-code-request-state = Le dossier a évolué, et ce n'est plus possible. Rouvrez sa page.
 service_error-code-own-request = Vous avez saisi cette demande : une autre personne doit s'en charger.

@@ -33,7 +33,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
                 "it is running, but not ready: {}",
                 report.missing.join("; ")
             );
-            findings.push(if report.has_damage() {
+            findings.push(if report.damaged {
                 let remedy = "see docs/runbooks.md, BailiwickReplicaFaulty";
                 Finding::fail("service", found, remedy)
             } else {

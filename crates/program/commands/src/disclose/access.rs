@@ -4,15 +4,14 @@
 use std::path::PathBuf;
 
 use bailiwick_casework::profile::Profile;
-use bailiwick_client::Cluster;
-use bailiwick_client::compat::{FreezeState, read_freeze};
 use bailiwick_client::recipient::DiscloseError;
+use bailiwick_client::{Cluster, calls};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::RequestState;
+use bailiwick_types::{RequestState, ShardId};
 
 /// Refuses the answer to a request that was recalled, or whose jurisdiction is frozen.
 ///
@@ -57,27 +56,20 @@ async fn check_not_frozen(
     what: &str,
 ) -> Result<(), Failure> {
     let jurisdiction = view.request.jurisdiction;
-    let freeze = read_freeze(cluster, jurisdiction, view.id)
+    let home = ShardId::home(jurisdiction);
+    let is_frozen = cluster
+        .send(home, calls::READ_FREEZE, &home)
         .await
         .or_fail("could not find out whether the jurisdiction is frozen")?;
-    match freeze {
-        FreezeState::NotFrozen => Ok(()),
-        // Withholding every answer until the upgrade ends would make orders miss their deadlines.
-        FreezeState::LeaderTooOld => {
-            terminal::note(&format!(
-                "the vault that leads {jurisdiction} is too old to report a freeze: ask an operator before you send this answer"
-            ));
-            Ok(())
-        }
-        _ => {
-            let remedy = "try again after an operator has ended the freeze";
-            Err(Failure::refused(
-                what,
-                format!("{jurisdiction} is frozen"),
-                remedy,
-            ))
-        }
+    if is_frozen {
+        let remedy = "try again after an operator has ended the freeze";
+        return Err(Failure::refused(
+            what,
+            format!("{jurisdiction} is frozen"),
+            remedy,
+        ));
     }
+    Ok(())
 }
 
 /// Records in the profile's access log that the person who runs this command takes `action`.

@@ -439,11 +439,6 @@ async fn write_package(
     let written = answer
         .write_logged(&caller.cluster, view, kept, folder)
         .await?;
-    if !written.is_logged {
-        terminal::note(
-            "the log will not name this answer: some vault nodes are of an earlier release",
-        );
-    }
     if let Some(warning) = &written.warning {
         terminal::note(warning);
     }

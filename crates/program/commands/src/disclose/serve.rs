@@ -47,9 +47,8 @@ use bailiwick_casework::disclose::kept_packages::{self, delete_old, delete_unfin
 use bailiwick_casework::mail::MAILED_FILE_BYTES;
 use bailiwick_casework::profile::{Profile, missing};
 use bailiwick_casework::whole_order::enclosures::{LETTER, OrderLetter};
-use bailiwick_client::compat::try_log_answer;
 use bailiwick_client::intake::read_request;
-use bailiwick_client::recipient::acknowledge_later;
+use bailiwick_client::recipient::{acknowledge_later, log_answer};
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog, People, Post, TrustedPeople};
 use bailiwick_daemon::config::ConsoleSection;
@@ -603,7 +602,7 @@ async fn archive(
         return Ok(None);
     };
     if let Some(manifest) = archive.new_manifest {
-        try_log_answer(&state.cluster, view.request.jurisdiction, view.id, manifest).await?;
+        log_answer(&state.cluster, view.request.jurisdiction, view.id, manifest).await?;
     }
     Ok(Some(archive.bytes))
 }

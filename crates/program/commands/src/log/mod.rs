@@ -16,7 +16,7 @@ use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::auditor::{VerifiedLog, read_log};
 use bailiwick_client::case_hash::CaseHash;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::{CallFailure, SendError, TrustFile, calls};
+use bailiwick_client::{TrustFile, calls};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::runtime;
 use bailiwick_envelope::approval::Decision;
@@ -325,22 +325,13 @@ impl HashedEvents {
 
         Ok(Self {
             losses: loss.declarations,
-            residency: none_if_too_old(residency)
+            residency: residency
                 .or_fail(format!("could not read the regions of {jurisdiction}"))?,
-            thefts: none_if_too_old(thefts)
-                .or_fail(format!("could not read the thefts of {jurisdiction}"))?,
-            acceptances: none_if_too_old(acceptances).or_fail(format!(
+            thefts: thefts.or_fail(format!("could not read the thefts of {jurisdiction}"))?,
+            acceptances: acceptances.or_fail(format!(
                 "could not read the accepted endings of {jurisdiction}"
             ))?,
         })
-    }
-}
-
-/// Returns an empty list for vaults of an earlier release, which keep no such events.
-fn none_if_too_old<T>(reply: Result<Vec<T>, SendError>) -> Result<Vec<T>, CallFailure> {
-    match reply {
-        Err(SendError::TooOld(_)) => Ok(Vec::new()),
-        reply => reply.map_err(CallFailure::from),
     }
 }
 

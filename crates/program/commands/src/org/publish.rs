@@ -195,6 +195,7 @@ fn publishing_is_off() -> Failure {
 async fn ensure_upgraded(cluster: &Cluster, vaults: &[String]) -> Result<(), Failure> {
     for address in vaults {
         let call = cluster.send_to_node_within(address, LIST_APPROVERS, &(), ASK_TIMEOUT);
+        // Such a vault speaks the protocol of release 1.7.0, so the handshake does not refuse it.
         if matches!(call.await, Err(SendError::TooOld(_))) {
             return Err(Failure::refused(
                 WHAT,

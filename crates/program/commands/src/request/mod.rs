@@ -120,7 +120,7 @@ pub enum RequestVerb {
 const PAGE: u32 = 500;
 
 /// Returns the reasons why approvers have not yet released their shares for a request. The list is
-/// empty if the vaults run an earlier release that does not report them.
+/// empty if the vaults do not answer.
 async fn obstacles(caller: &Caller, view: &RequestView) -> Vec<(&'static str, String)> {
     let message = ReadRequest {
         shard: ShardId::home(view.request.jurisdiction),

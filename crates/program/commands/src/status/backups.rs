@@ -28,7 +28,7 @@ pub(super) struct BackupRow {
 }
 
 impl BackupRow {
-    /// Asks a vault about the groups that it leads. A vault of an earlier release gives no rows.
+    /// Asks a vault about the groups that it leads.
     pub(super) async fn read(
         cluster: &Cluster,
         node: &VaultNode,

@@ -293,7 +293,7 @@ impl Document {
         let unreported = self
             .unreported
             .iter()
-            .filter(|unreported| unreported.refuses_records())
+            .filter(|unreported| unreported.frozen)
             .map(|unreported| unreported.jurisdiction);
         self.ability(|row| row.health.stores_records, groups.chain(unreported))
     }
@@ -313,7 +313,7 @@ impl Document {
         let unreported = self
             .unreported
             .iter()
-            .filter(|unreported| unreported.refuses_orders())
+            .filter(|unreported| unreported.frozen)
             .map(|unreported| unreported.jurisdiction);
         let refusing = groups.chain(unreported).chain(self.thefts.waiting());
 
@@ -417,11 +417,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let (mut document, up) = loop {
             let reading = read_status(&caller.cluster, trust.as_ref(), bundle.as_ref(), only);
             let (document, up) = Box::pin(reading).await?;
-            let is_settled = document.faults.is_empty()
-                && document
-                    .unreported
-                    .iter()
-                    .all(UncheckedJurisdiction::has_answered);
+            let is_settled = document.faults.is_empty() && document.unreported.is_empty();
             if is_settled || Instant::now() >= until {
                 break (document, up);
             }
@@ -487,7 +483,6 @@ async fn read_status(
         match answered {
             Ok(mut status) => {
                 if commands.is_none() {
-                    // Nodes of earlier releases do not support this call.
                     let asked = cluster.send_to_node(&node.address, calls::READ_VERSIONS, &());
                     commands = asked.await.ok().map(Commands::from);
                 }
@@ -501,7 +496,6 @@ async fn read_status(
                 };
                 status.groups.retain(is_shown);
 
-                // Nodes of earlier releases do not support this call.
                 let asked = cluster.send_to_node(&node.address, calls::READ_REPLICA_FAULTS, &());
                 let faults = asked.await.unwrap_or_default();
                 faulty_replicas.extend(FaultyReplica::list(&status, faults));
@@ -528,8 +522,7 @@ async fn read_status(
     }
 
     let faults = leaderless_groups(&description, &nodes, only);
-    let unreported =
-        UncheckedJurisdiction::read_all(cluster, &description, &nodes, services.as_ref()).await;
+    let unreported = UncheckedJurisdiction::find(&nodes, services.as_ref());
     let observations = health::observe_all(cluster, services.as_ref(), &nodes, only).await;
     let now = bailiwick_client::now();
     let mut document = Document {
@@ -720,14 +713,6 @@ fn print(document: &Document, up: usize, output: Output) {
 
     if let Some(system) = &document.system {
         system.print(output);
-    }
-
-    for note in document
-        .unreported
-        .iter()
-        .filter_map(UncheckedJurisdiction::note)
-    {
-        say_wrapped(output, &note);
     }
 
     for line in document.key_reserves.iter().filter_map(ReserveRow::line) {

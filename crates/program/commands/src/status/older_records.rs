@@ -8,7 +8,7 @@ use bailiwick_api::cluster::NodeStatus;
 use bailiwick_client::erasure::read_erasures;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::rosters::{read_updates, roster};
-use bailiwick_client::{Cluster, JurisdictionTrust, TrustFile, calls};
+use bailiwick_client::{Cluster, JurisdictionTrust, TrustFile};
 use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
 use bailiwick_envelope::closing::PeriodEnd;
 use bailiwick_health::{KeyHistory, Staffing};
@@ -161,7 +161,6 @@ async fn read_history<'a>(
     let logged = operator.all_certificates(jurisdiction).await?.valid;
     let periods = read_erasures(cluster, jurisdiction).await?;
     let updates = read_updates(cluster, jurisdiction).await?;
-    let versions = cluster.send(None, calls::READ_VERSIONS, &()).await?;
 
     let mut history = KeyHistory::new(now);
     for entry in logged {
@@ -170,7 +169,7 @@ async fn read_history<'a>(
     }
 
     Ok(KeyFindings {
-        staffing: history.staffing(in_office, crate::compat::has_later_reviewers(&versions)),
+        staffing: history.staffing(in_office, true),
         uncertified: history
             .newest()
             .into_iter()

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_client::{Cluster, SendError, calls};
+use bailiwick_client::{Cluster, calls};
 use bailiwick_envelope::theft::{DeclaredTheft, Theft};
 use bailiwick_health::is_declared;
 use bailiwick_types::{Jurisdiction, ShardId};
@@ -53,13 +53,8 @@ impl TheftReport {
                 return (shard, None);
             }
             let reading = cluster.send(shard, calls::READ_THEFTS, &shard);
-            let reply = match timeout(MAX_ELECTION_TIME, reading).await {
-                Ok(Ok(declared)) => Some(declared),
-                // No theft can be declared while a vault runs an earlier release.
-                Ok(Err(SendError::TooOld(_))) => Some(Vec::new()),
-                _ => None,
-            };
-            (shard, reply)
+            let reply = timeout(MAX_ELECTION_TIME, reading).await;
+            (shard, reply.ok().and_then(Result::ok))
         });
         Self::new(&join_all(asked).await, expected)
     }

@@ -112,8 +112,7 @@ async fn ingest(
         .feeds
         .note_changes(&caller.id, &events.invalid_changes);
 
-    // Every event states its own time. Records go first, because vaults of an earlier release
-    // refuse an ending that comes before its number.
+    // Every event states its own time, so the order of the calls does not matter.
     for (places, records) in batches(events.records, BATCH_RECORDS) {
         let kinds: Vec<_> = records
             .iter()

@@ -39,6 +39,8 @@ impl Feature {
 impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
+    /// The version of release 1.7.0, which must be in force before vaults serve clients.
+    pub const OLDEST_SERVED: Self = Self(22);
     /// The newest version that this build supports.
     pub const NEWEST: Self = Self(23);
 }

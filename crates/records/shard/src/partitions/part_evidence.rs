@@ -15,7 +15,7 @@ use crate::log::{log_nodes, prove, store_error};
 use crate::records::in_scope::searched_category;
 use crate::records::reader::RecordReader;
 use crate::requests::evidence as pages;
-use crate::requests::parts::{PartRow, load_part};
+use crate::requests::parts::load_part;
 use crate::requests::selection::entries;
 use crate::state::rows::{ShardState, corrupt, read_array, read_required};
 use crate::state::tables::{LEAVES, STATE, block_key, block_leaves};
@@ -181,27 +181,9 @@ fn leaf_indices(
     Ok(indices)
 }
 
-/// Returns the ciphertexts of up to `limit` records (at most 1,024) of this partition's part of a
-/// selection, starting at index `from`. Returns `None` if the partition has no part for the
-/// request. The caller must ask the home group whether they may be handed out.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn part_ciphertexts(
-    store: &dyn ReadStore,
-    request: RequestId,
-    from: u32,
-    limit: u32,
-) -> Result<Option<Ciphertexts>, StoreError> {
-    let state: ShardState = read_required(store, STATE, &[])?;
-    let row: Option<PartRow> = load_part(store, &request)?;
-    match row {
-        Some(_) => pages::ciphertexts(store, state.shard, &request, from, limit).map(Some),
-        None => Ok(None),
-    }
-}
-
-/// Works like [`part_ciphertexts`], but keeps each record's search token and details.
+/// Returns up to `limit` records (at most 1,024) of this partition's part of a selection, starting
+/// at index `from`. Returns `None` if the partition has no part for the request. The caller must
+/// ask the home group whether they may be handed out.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

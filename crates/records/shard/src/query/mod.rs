@@ -33,7 +33,7 @@ use crate::keys::certificates as certificate_rows;
 pub use crate::keys::reserves::summaries as reserves;
 use crate::log::{log_nodes, store_error};
 pub use crate::partitions::part_evidence::{
-    frozen_part, part_ciphertexts, part_inputs, part_page, part_records, partition_root,
+    frozen_part, part_inputs, part_page, part_records, partition_root,
 };
 use crate::records::sessions;
 use crate::state::PAGE;
@@ -96,9 +96,7 @@ pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
 pub use crate::retention::retracted::next_due as due_retraction;
 pub use crate::retention::retraction_holds::{ProtectedLines, is_reviewers_enquiry};
-pub use crate::retention::retraction_size::{
-    COUNTING_EFFORT, count as count_retracted, measure as measure_retraction,
-};
+pub use crate::retention::retraction_size::{COUNTING_EFFORT, measure as measure_retraction};
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use crate::retractions::{load as retraction, page as retractions, size as retraction_size};
@@ -107,14 +105,14 @@ pub use confirmations::{confirmations, number_traces, record_blocks};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{
-    doubtful_endings, endable_subjects, endings_without_effect, number_ends, number_links,
-    number_spans, subjects_with_numbers,
+    doubtful_endings, endable_subjects, number_ends, number_links, number_spans,
+    subjects_with_numbers,
 };
 pub use overview::{ShardOverview, overview};
 pub use requests::{
-    ciphertexts, evidence, frozen_evidence, frozen_selection, indexed, order_file_part,
-    order_files, order_for, page_of_tokens, records_of_tokens, release_quorum, request,
-    request_state, requests, requests_about, requests_named, selected, whole_records,
+    evidence, frozen_evidence, frozen_selection, indexed, order_file_part, order_files, order_for,
+    page_of_tokens, records_of_tokens, release_quorum, request, request_state, requests,
+    requests_about, requests_named, selected, whole_records,
 };
 pub use stored_periods::{newest_committees, seat_successors, stored_periods};
 

@@ -12,7 +12,7 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use crate::records::numbers::examined::ExaminedSessions;
 use crate::records::numbers::spans::{SpanUse, doubts, ends, links, spans};
-use crate::records::numbers::{is_confirmed_and_kept, may_have_numbers, number_periods};
+use crate::records::numbers::{may_have_numbers, number_periods};
 use crate::records::tombstones;
 use crate::state::PAGE;
 
@@ -141,22 +141,6 @@ pub fn doubtful_endings(
         }
     }
     Ok(found)
-}
-
-/// Returns, for each ending, whether it leaves a number in force that was confirmed in its own
-/// minute. Vaults know only minutes, so they cannot tell which of the two came first.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn endings_without_effect(
-    store: &dyn ReadStore,
-    endings: &[(SubjectPseudonym, Minute)],
-) -> Result<Vec<bool>, StoreError> {
-    let periods = number_periods(store)?;
-    endings
-        .iter()
-        .map(|(subject, minute)| is_confirmed_and_kept(store, &periods, subject, *minute))
-        .collect()
 }
 
 /// Returns, for each of up to 1,024 subjects, whether it has a phone record or an ending that could

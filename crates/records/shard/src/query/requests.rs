@@ -478,24 +478,9 @@ pub fn evidence(
     pages::evidence(store, state.shard, &id, from, limit).map(Some)
 }
 
-/// Returns the ciphertexts of up to `limit` records (at most 1,024) of a request's selection for
-/// its recipient, starting at index `from`. Returns `None` if the request is unknown or has no
-/// release in force.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn ciphertexts(
-    store: &dyn ReadStore,
-    id: RequestId,
-    from: u32,
-    limit: u32,
-) -> Result<Option<Ciphertexts>, StoreError> {
-    load_released(store, id)?
-        .map(|(shard, _)| pages::ciphertexts(store, shard, &id, from, limit))
-        .transpose()
-}
-
-/// Works like [`ciphertexts`], but keeps each record's search token and details.
+/// Returns up to `limit` records (at most 1,024) of a request's selection for its recipient,
+/// starting at index `from`. Each has its search token and details. Returns `None` if the request
+/// is unknown or has no release in force.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

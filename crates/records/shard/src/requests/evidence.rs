@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_envelope::block::{BorrowedRecord, LeafHasher, SealedRecord};
+use bailiwick_envelope::block::{BorrowedRecord, LeafHasher};
 use bailiwick_envelope::evidence::{
     CiphertextRecord, Ciphertexts, Evidence, EvidenceBlock, EvidenceRecord,
 };
@@ -238,23 +238,6 @@ fn chunk_leaves(
         .iter()
         .map(|leaf| leaf.ok_or_else(|| corrupt(table)))
         .collect()
-}
-
-/// Builds a page of a selection for the recipient, with the records' ciphertexts alone. Recipients
-/// of earlier builds cannot open a ciphertext that is followed by a search token.
-pub(crate) fn ciphertexts(
-    store: &dyn ReadStore,
-    shard: ShardId,
-    rd: &RequestId,
-    from: u32,
-    limit: u32,
-) -> Result<Ciphertexts, StoreError> {
-    let mut page = whole_records(store, shard, rd, from, limit)?;
-    for record in &mut page.records {
-        let length = SealedRecord::ciphertext_length(record.label.category);
-        record.ciphertext.truncate(length);
-    }
-    Ok(page)
 }
 
 /// Builds a page of a selection for the recipient, in which each ciphertext is followed by its

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::block::BorrowedRecord;
 use bailiwick_envelope::rank::{EventTime, Rank};
-use bailiwick_envelope::retraction::{AccountHash, RecordFilter, RetractedCount, Retraction};
+use bailiwick_envelope::retraction::{AccountHash, RecordFilter, Retraction};
 use bailiwick_envelope::retraction_review::{Amount, RetractionSize};
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -123,14 +123,6 @@ pub fn measure(
     };
     let records = count_records(store, retraction, effort)?;
     Ok(RetractionSize::new(records, endings))
-}
-
-/// Counts the records of this partition that a retraction covers, or gives an upper limit.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn count(store: &dyn ReadStore, retraction: &Retraction) -> Result<RetractedCount, StoreError> {
-    Ok(count_records(store, retraction, COUNTING_EFFORT)?.into())
 }
 
 fn measure_subjects(

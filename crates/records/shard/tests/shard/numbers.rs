@@ -163,21 +163,15 @@ fn a_lookup_proves_one_confirmation_for_each_minute() {
 }
 
 #[test]
-fn an_ending_in_the_minute_of_a_confirmation_is_known_to_leave_the_number_in_force() {
+fn an_ending_in_the_minute_of_a_confirmation_leaves_the_number_in_force() {
     let mut world = ready();
     confirm(&mut world, &[(1, 30), (1, 10)]);
     let next_minute = Minute(ago(10).0 + 1);
-    let without_effect = |world: &World| {
-        let endings = [ago(20), ago(10), next_minute].map(|minute| (subject(1), minute));
-        query::endings_without_effect(&world.store, &endings).unwrap()
-    };
     assert_eq!(end(&mut world, &[ago(10)]), [EndingOutcome::Ended]);
     assert_eq!(selected(&world, 2, 1), [10]);
-    assert_eq!(without_effect(&world), [false, true, false]);
 
     assert_eq!(end(&mut world, &[next_minute]), [EndingOutcome::Ended]);
     assert!(selected(&world, 2, 1).is_empty());
-    assert_eq!(without_effect(&world), [false; 3]);
 }
 
 #[test]

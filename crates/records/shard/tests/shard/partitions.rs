@@ -642,9 +642,9 @@ fn a_part_is_shown_with_proofs_under_the_logged_root() {
     let early = query::part_page(store, id, 0, 1024, 2).unwrap();
     assert!(early.is_none());
 
-    let ciphertexts = query::part_ciphertexts(store, id, 0, 10).unwrap();
+    let ciphertexts = query::part_records(store, id, 0, 10).unwrap();
     assert_eq!(ciphertexts.expect("a part").records.len(), 3);
-    let none = query::part_ciphertexts(store, RequestId([9; 32]), 0, 10).unwrap();
+    let none = query::part_records(store, RequestId([9; 32]), 0, 10).unwrap();
     assert!(none.is_none());
 }
 

@@ -253,7 +253,7 @@ fn a_request_goes_from_review_to_delivered() {
     let mut world = filled();
     let id = world.submitted(1, 1);
     assert!(
-        query::ciphertexts(&world.store, id, 0, 10)
+        query::whole_records(&world.store, id, 0, 10)
             .unwrap()
             .is_none()
     );
@@ -261,7 +261,7 @@ fn a_request_goes_from_review_to_delivered() {
     world.approve(id);
     assert_eq!(world.view(id).state, RequestState::Approved);
     assert!(
-        query::ciphertexts(&world.store, id, 0, 10)
+        query::whole_records(&world.store, id, 0, 10)
             .unwrap()
             .is_none()
     );
@@ -304,7 +304,7 @@ fn a_request_goes_from_review_to_delivered() {
         );
     }
 
-    let page = query::ciphertexts(&world.store, id, 70, 100)
+    let page = query::whole_records(&world.store, id, 70, 100)
         .unwrap()
         .unwrap();
     assert_eq!((page.records.len(), page.records[0].index), (10, 70));
@@ -428,7 +428,7 @@ fn recalled_request_not_released() {
     }
 
     assert!(
-        query::ciphertexts(&world.store, id, 0, 10)
+        query::whole_records(&world.store, id, 0, 10)
             .unwrap()
             .is_none()
     );

@@ -289,9 +289,6 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
                 }
                 _ => {
                     let new = Taken::invent(&mut rng, world.now);
-                    let covered = sent.iter().filter(|it| !it.is_ending && new.covers(it));
-                    let count = query::count_retracted(&world.store, &new.retraction).unwrap();
-                    assert_eq!(count.records, covered.count() as u64, "seed {seed}");
                     check_size(&world, &new, &sent, seed);
                     enter(&mut world, &new.retraction);
                     act(&mut world, &new.retraction, Agree, &Role::ALL);

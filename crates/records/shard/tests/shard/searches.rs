@@ -211,7 +211,9 @@ fn a_search_delays_no_erasure() {
 #[test]
 fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
     let (world, id) = searched();
-    let entries = query::ciphertexts(&world.store, id, 0, 9).unwrap().unwrap();
+    let entries = query::whole_records(&world.store, id, 0, 9)
+        .unwrap()
+        .unwrap();
     assert_eq!((entries.records.len(), entries.periods.len()), (1, 1));
     assert_eq!(entries.records[0].label.block, SEARCH_BLOCK);
     assert!(entries.records[0].ciphertext.is_empty());
@@ -296,13 +298,6 @@ fn only_a_released_search_finds_records() {
 
     let found = query::records_of_tokens(&world.store, id, &tokens).unwrap();
     assert!(found.is_none(), "no search");
-
-    // The search token is stripped, so recipients of earlier releases get the ciphertext format
-    // that they know.
-    let page = query::ciphertexts(&world.store, id, 0, 9).unwrap().unwrap();
-    let length = SealedRecord::ciphertext_length(Category::Ip);
-    let lengths = page.records.iter().map(|record| record.ciphertext.len());
-    assert_eq!(lengths.collect::<Vec<_>>(), [length; 3]);
 }
 
 /// Earlier builds cannot decode a record with a token or a search. This build must reject them

@@ -12,7 +12,6 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::consent::ChangeStep;
 use bailiwick_envelope::proposal::PolicyTerms;
 use bailiwick_shard::rejection::ChangeRejection;
-use bailiwick_shard::version::SIGNED_COMMANDS;
 use bailiwick_shard::{
     AuthorityRow, CONFIRM_WITHIN, ChangeRow, CommandBody, Outcome, Proof, query,
 };
@@ -137,10 +136,7 @@ impl Vault {
         let peer = &as_person(call.peer, named);
         let call = &CallContext { peer, ..*call };
         let key = CommandKey([0; 16]);
-        let proof = self
-            .versions
-            .all_vaults_support(SIGNED_COMMANDS)
-            .then_some(Proof::Consent(consent));
+        let proof = Some(Proof::Consent(consent));
 
         match (consent.step, change) {
             (ChangeStep::Propose, Some(change)) if change.id() == consent.change => {

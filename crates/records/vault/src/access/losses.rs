@@ -1,9 +1,8 @@
 //! Handles an operator's declaration that the records of an earlier cluster are lost.
 
 use bailiwick_api::Refusal;
-use bailiwick_client::calls;
 use bailiwick_envelope::declared_loss::DeclaredLoss;
-use bailiwick_shard::{CommandBody, Feature, Proof, query};
+use bailiwick_shard::{CommandBody, Proof, query};
 use bailiwick_types::{ShardId, Timestamp};
 
 use crate::Vault;
@@ -17,10 +16,6 @@ impl Vault {
         (shard, since): (ShardId, Option<Timestamp>),
         proof: Option<Proof>,
     ) -> Result<DeclaredLoss, Refusal> {
-        let version = Feature::DeclaredLosses.version();
-        self.versions
-            .serve(version, calls::DECLARE_LOSS.unsigned())?;
-
         let body = CommandBody::DeclareLoss(since);
         self.propose_repeatable(call, shard, body, proof).await?;
         tracing::warn!(by = %call.peer, group = %shard, ?since, "an operator declared a loss");

@@ -10,10 +10,8 @@ use bailiwick_envelope::extensions::ExtendedRoster;
 use bailiwick_envelope::offer::LoggedUpdate;
 use bailiwick_envelope::pseudonym_keys::ScheduledKey;
 use bailiwick_envelope::signers::SignerRoster;
-use bailiwick_shard::version::SIGNED_COMMANDS;
-use bailiwick_shard::{CommandBody, Feature, HomeProof, Proof, query, rosters};
+use bailiwick_shard::{CommandBody, HomeProof, Proof, query, rosters};
 use bailiwick_transport::Procedure;
-use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{
     CertificateId, GroupId, Identity, Jurisdiction, PeerRole, RejectionCode, ShardId,
 };
@@ -68,9 +66,6 @@ impl Vault {
         peer: &Identity,
         (shard, roster): (ShardId, ExtendedRoster),
     ) -> Result<Accepted, Refusal> {
-        let version = Feature::Extensions.version();
-        self.versions
-            .serve(version, calls::PUBLISH_EXTENDED_SIGNERS)?;
         self.check_enrolled(peer, shard).await?;
         let body = CommandBody::PublishExtendedSigners(Box::new(roster));
         self.propose_as(&peer.id, shard, body).await?;
@@ -140,9 +135,6 @@ impl Vault {
         shard: ShardId,
         certificates: &[CertificateId],
     ) -> Result<(), Refusal> {
-        if !self.versions.all_vaults_support(SIGNED_COMMANDS) {
-            return Ok(());
-        }
         let home = ShardId::home(shard.jurisdiction);
         let updates = self
             .query(home, |store| rosters::page(store, None, usize::MAX))
@@ -235,53 +227,7 @@ impl Vault {
         let Ok(store) = self.host.read_local(group) else {
             return false;
         };
-        let is_in_force = self.versions.all_vaults_support(SIGNED_COMMANDS);
-        let allowed = read_blocking(move || -> Result<bool, StoreError> {
-            Ok(!needs_consent(&store, is_in_force)?
-                || query::deletion_obstacle(&store, clock::now())?.is_none())
-        })
-        .await;
-        matches!(allowed, Ok(true))
-    }
-}
-
-/// Returns whether deleting a replica takes the operators' consent. The directory's version
-/// (`is_in_force`) can turn the check on, but cannot turn it off once the replica has adopted it.
-fn needs_consent(store: &dyn ReadStore, is_in_force: bool) -> Result<bool, StoreError> {
-    Ok(is_in_force || query::adopted_version(store)? >= SIGNED_COMMANDS)
-}
-
-#[cfg(test)]
-mod tests {
-    use bailiwick_shard::Command;
-    use bailiwick_types::store::MemoryStore;
-    use bailiwick_types::{ClusterId, CommandKey, Timestamp};
-
-    use super::*;
-
-    fn apply(store: &mut MemoryStore, number: u8, body: CommandBody) {
-        let command = Command {
-            key: CommandKey([number; 16]),
-            salt: [number; 32],
-            by: "vault-1".parse().expect("a name"),
-            body,
-        };
-        let bytes = command.to_bytes().expect("encodes");
-        bailiwick_shard::apply(store, Timestamp(1_800_000_000_000), &bytes).expect("memory");
-    }
-
-    #[test]
-    fn a_directory_with_an_old_version_does_not_turn_off_consent() {
-        let mut store = MemoryStore::default();
-        let genesis = CommandBody::Genesis {
-            cluster: ClusterId([1; 16]),
-            shard: ShardId::home("FR".parse().expect("a code")),
-            origin: "bailiwick.example/FR".to_owned(),
-        };
-        apply(&mut store, 1, genesis);
-        assert!(!needs_consent(&store, false).expect("memory"));
-        assert!(needs_consent(&store, true).expect("memory"));
-        apply(&mut store, 2, CommandBody::Adopt(SIGNED_COMMANDS));
-        assert!(needs_consent(&store, false).expect("memory"));
+        let obstacle = read_blocking(move || query::deletion_obstacle(&store, clock::now())).await;
+        matches!(obstacle, Ok(None))
     }
 }

@@ -5,11 +5,10 @@ use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft, TheftDeclaration, TheftPreview};
 use bailiwick_locks::lock;
-use bailiwick_shard::{CommandBody, Feature, Proof, query};
+use bailiwick_shard::{CommandBody, Proof, query};
 use bailiwick_types::{Name, ShardId};
 
 use crate::Vault;
@@ -37,9 +36,6 @@ impl Vault {
         (shard, theft): (ShardId, Theft),
         proof: Option<Proof>,
     ) -> Result<bool, Refusal> {
-        let version = Feature::DeclaredThefts.version();
-        self.versions
-            .serve(version, calls::DECLARE_THEFT.unsigned())?;
         let body = CommandBody::DeclareTheft(theft.clone());
         self.propose_repeatable(call, shard, body, proof).await?;
         tracing::warn!(by = %call.peer, group = %shard, %theft, "an operator declared a theft");

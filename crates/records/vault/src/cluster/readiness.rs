@@ -5,6 +5,7 @@
 //! Readiness must not depend on other vaults being ready, because all vaults of a cluster may start
 //! at the same time.
 
+use bailiwick_api::Refusal;
 use bailiwick_consensus::{GroupKind, GroupStatus};
 use bailiwick_daemon::health::{Health, HealthState, ServiceKind};
 use bailiwick_topology::ClusterView;
@@ -38,7 +39,11 @@ impl Health for Vault {
     }
 
     fn degraded(&self) -> Vec<String> {
-        self.space_faults()
+        let mut faults = self.space_faults();
+        if let Err(Refusal::Rejected { message, .. }) = self.versions.check_upgraded() {
+            faults.push(message);
+        }
+        faults
     }
 
     fn has_damage(&self) -> bool {

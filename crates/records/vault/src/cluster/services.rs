@@ -195,7 +195,7 @@ impl ServiceBoard {
         server
             .into_iter()
             .flat_map(|server| server.peers())
-            .filter(|peer| allowed(peer.role, Procedure::ReportService))
+            .filter(|peer| allowed(peer.role, Procedure::ReportHealth))
             .map(|peer| {
                 let received = reports
                     .get(&(peer.role, peer.id.clone()))

@@ -1,5 +1,7 @@
 //! Checks every command before it is proposed, so that no Raft log gets a command that some vault
 //! cannot apply. Each vault reports to the directory the newest command version that it supports.
+//! Clients are served only once the version of release 1.7.0 is in force. Older data starts at an
+//! older version, which rises when every vault has reported a newer one.
 //!
 //! The version in force is read from this vault's own replica of the directory. If that is out of
 //! date, the check is only stricter. See docs/decisions/0011-versions-of-commands.md.
@@ -11,19 +13,19 @@ use anyhow::bail;
 use arc_swap::ArcSwap;
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{Accepted, NodeCommands, VersionsInForce};
-use bailiwick_client::calls::{self, Call};
+use bailiwick_client::calls;
 use bailiwick_shard::directory::{self, CommandVersions, DirectoryCommand, DirectoryCommandBody};
 use bailiwick_shard::{Command, CommandVersion, Feature};
 use bailiwick_topology::ClusterView;
-use bailiwick_types::{GroupId, Identity, Name, NodeId, RejectionCode};
+use bailiwick_transport::Procedure;
+use bailiwick_types::{GroupId, Identity, Name, NodeId, PeerRole, RejectionCode};
 use bytes::Bytes;
 
 use crate::Vault;
 use crate::proposals::propose_refusal;
 use crate::queries::read_blocking;
 
-/// How long a vault may take to report its command version before it counts as too old. Current
-/// builds report within seconds of starting, and builds from before this check never do.
+/// How long a vault may take to report its command version before it counts as too old.
 const REPORT_GRACE: Duration = Duration::from_secs(10);
 
 /// The command versions that this vault and the other vaults support.
@@ -93,17 +95,45 @@ impl Versions {
         self.check(version).is_ok()
     }
 
-    /// Checks that `call`, which needs this version, can be served. If a vault is too old, refuses
-    /// the call as an earlier release would, so that the caller does without the feature. While
-    /// some vault's version is unknown, returns `Unavailable`, so that the caller retries.
-    pub(crate) fn serve<Request, Reply>(
-        &self,
-        version: CommandVersion,
-        call: Call<Request, Reply>,
-    ) -> Result<(), Refusal> {
-        match self.check(version) {
-            Err(Refusal::Rejected { .. }) => Err(call.too_old()),
-            known => known,
+    /// Returns the newest version that groups may adopt.
+    pub(crate) fn in_force(&self) -> CommandVersion {
+        self.known.load().in_force.min(self.newest)
+    }
+
+    /// Checks that [`CommandVersion::OLDEST_SERVED`] is in force. After a full stop, the directory
+    /// still has the vaults' old versions for a moment, so the refusal is transient at first.
+    pub(crate) fn check_upgraded(&self) -> Result<(), Refusal> {
+        let is_new = |node: &KnownNode| node.since.elapsed() < REPORT_GRACE;
+        match self.check(CommandVersion::OLDEST_SERVED) {
+            Err(_) if self.known.load().nodes.iter().any(is_new) => Err(Refusal::Unavailable),
+            checked => checked,
+        }
+    }
+
+    /// Checks that a peer's call may be served. Vaults, operators and auditors always are, so that
+    /// they can finish an upgrade, and so are the calls that concern no group's data.
+    pub(crate) fn check_caller(&self, role: PeerRole, procedure: Procedure) -> Result<(), Refusal> {
+        let is_about_cluster = matches!(
+            procedure,
+            Procedure::Directory
+                | Procedure::ReadClock
+                | Procedure::ReadVersions
+                | Procedure::ReportHealth
+                | Procedure::ReadRefusingGroups
+                | Procedure::NameVoters
+                | Procedure::ListApprovers
+                | Procedure::PublishBundle
+                | Procedure::ListBundles
+                | Procedure::ReadBundlePart
+        );
+        match role {
+            _ if is_about_cluster => Ok(()),
+            PeerRole::Vault | PeerRole::Operator | PeerRole::Auditor => Ok(()),
+            // An approver gives up a message that is refused for good.
+            PeerRole::ApproverWorkflow | PeerRole::ApproverLegalReview => {
+                self.check_upgraded().map_err(|_| Refusal::Unavailable)
+            }
+            _ => self.check_upgraded(),
         }
     }
 
@@ -350,11 +380,6 @@ mod tests {
         assert_eq!(code, RejectionCode::UpgradeFirst);
         assert!(message.ends_with("upgrade vault-2 first"), "{message}");
 
-        let refusal = versions
-            .serve(newer, calls::LOG_ANSWER)
-            .expect_err("a vault is too old");
-        assert!(calls::LOG_ANSWER.is_too_old(&refusal));
-
         know(newer, Some(newer));
         assert_eq!(versions.check(newer), Ok(()));
         know(CommandVersion::NEWEST, None);
@@ -363,9 +388,54 @@ mod tests {
             Err(Refusal::Unavailable),
             "a node that has just begun may be asked again"
         );
+    }
+
+    /// Returns the versions of a cluster whose only other vault was first seen `age` ago.
+    fn beside(other: CommandVersion, age: Duration) -> Versions {
+        let node = KnownNode {
+            id: NodeId(2),
+            name: "vault-2".parse().expect("a name"),
+            newest: Some(other),
+            since: Instant::now().checked_sub(age).expect("a past time"),
+        };
+        let versions = Versions::new(CommandVersion::NEWEST);
+        versions.known.store(Arc::new(KnownVersions {
+            in_force: other,
+            nodes: vec![node],
+        }));
+        versions
+    }
+
+    #[test]
+    fn clients_are_served_once_the_version_of_the_last_release_is_in_force() {
+        let thefts = |versions: &Versions, role| versions.check_caller(role, Procedure::ReadThefts);
+        let rolling = beside(CommandVersion::OLDEST_SERVED, REPORT_GRACE);
+        assert_eq!(thefts(&rolling, PeerRole::Recipient), Ok(()));
+        assert_eq!(rolling.in_force(), CommandVersion::OLDEST_SERVED);
+
+        let older = CommandVersion(CommandVersion::OLDEST_SERVED.0 - 1);
+        let starting = beside(older, Duration::ZERO);
         assert_eq!(
-            versions.serve(newer, calls::LOG_ANSWER),
+            thefts(&starting, PeerRole::Recipient),
             Err(Refusal::Unavailable)
+        );
+
+        let mixed = beside(older, REPORT_GRACE);
+        for role in [PeerRole::Edge, PeerRole::Intake, PeerRole::Recipient] {
+            let Err(Refusal::Rejected { code, message }) = thefts(&mixed, role) else {
+                panic!("{role} is served");
+            };
+            assert_eq!(code, RejectionCode::UpgradeFirst);
+            assert!(message.ends_with("upgrade vault-2 first"), "{message}");
+            assert_eq!(mixed.check_caller(role, Procedure::Directory), Ok(()));
+        }
+        assert_eq!(
+            thefts(&mixed, PeerRole::ApproverWorkflow),
+            Err(Refusal::Unavailable)
+        );
+        assert_eq!(
+            mixed.check_caller(PeerRole::Operator, Procedure::ChangeDirectory),
+            Ok(())
         );
     }
 }

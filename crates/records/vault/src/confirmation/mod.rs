@@ -101,7 +101,7 @@ impl Vault {
             let (own, first) = tokio::join!(own, replies.next());
             let (output, digest) = own?;
             match judge_replies(digest, stream::iter(first).chain(replies)).await {
-                Verdict::Confirmed | Verdict::TooOld => return Ok(output),
+                Verdict::Confirmed => return Ok(output),
                 Verdict::Unanswered => break,
                 // The result has not changed since this replica caught up with the other one.
                 Verdict::Contradicted { .. } if contradicted == Some(digest) => {

@@ -1,17 +1,9 @@
 //! Decides from the other voters' replies whether the leader's result is confirmed.
 
-use std::time::Duration;
-
 use bailiwick_api::Refusal;
 use bailiwick_types::Digest;
 use futures::{Stream, StreamExt};
 use serde::{Deserialize, Serialize};
-
-use super::REPEAT_READING;
-
-/// How long to wait for each further reply once a voter has turned out to be too old. It is short,
-/// because one vault is usually down during an upgrade.
-const UPGRADE_PATIENCE: Duration = Duration::from_millis(250);
 
 /// A voter's result of a reading.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -28,8 +20,6 @@ pub(super) enum Verdict {
     Confirmed,
     /// No voter has the same result, and one has another after applying this Raft entry.
     Contradicted { applied: u64 },
-    /// No voter has a result, and one runs a release that cannot repeat the reading.
-    TooOld,
     /// No voter has a result.
     Unanswered,
 }
@@ -40,29 +30,14 @@ pub(super) async fn judge_replies(
     mut replies: impl Stream<Item = Result<VoterResult, Refusal>> + Unpin,
 ) -> Verdict {
     let mut verdict = Verdict::Unanswered;
-    loop {
-        let reply = if verdict == Verdict::TooOld {
-            let reply = tokio::time::timeout(UPGRADE_PATIENCE, replies.next());
-            reply.await.ok().flatten()
-        } else {
-            replies.next().await
-        };
-
+    while let Some(reply) = replies.next().await {
         match reply {
-            None => return verdict,
-            Some(Ok(result)) if result.digest == own => return Verdict::Confirmed,
-            Some(Ok(VoterResult { applied, .. })) => verdict = Verdict::Contradicted { applied },
-            Some(Err(refusal)) if verdict == Verdict::Unanswered && is_too_old(&refusal) => {
-                verdict = Verdict::TooOld;
-            }
-            Some(Err(_)) => {}
+            Ok(result) if result.digest == own => return Verdict::Confirmed,
+            Ok(VoterResult { applied, .. }) => verdict = Verdict::Contradicted { applied },
+            Err(_) => {}
         }
     }
-}
-
-/// Returns whether a voter does not know the call, or cannot decode this kind of reading.
-fn is_too_old(refusal: &Refusal) -> bool {
-    REPEAT_READING.is_too_old(refusal) || matches!(refusal, Refusal::Malformed(_))
+    verdict
 }
 
 #[cfg(test)]
@@ -77,7 +52,7 @@ mod tests {
         Ok(VoterResult { digest, applied: 7 })
     }
 
-    /// The refusal's text is that of release 7386823c.
+    /// The refusal of a voter that cannot repeat the reading.
     fn old() -> Result<VoterResult, Refusal> {
         let text = "operation raft-checkpoint on this node";
         Err(Refusal::NotFound(text.to_owned()))
@@ -96,7 +71,7 @@ mod tests {
             ([other(), down()], contradicted()),
             ([old(), other()], contradicted()),
             ([other(), old()], contradicted()),
-            ([down(), old()], Verdict::TooOld),
+            ([down(), old()], Verdict::Unanswered),
             ([down(), Err(Refusal::Store)], Verdict::Unanswered),
         ] {
             assert_eq!(judge_replies(OWN, stream::iter(replies)).await, verdict);
@@ -105,9 +80,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_silent_voter_does_not_hold_up_the_verdict() {
-        for (first, verdict) in [(result(OWN), Verdict::Confirmed), (old(), Verdict::TooOld)] {
-            let replies = stream::iter([first]).chain(stream::pending());
-            assert_eq!(judge_replies(OWN, replies).await, verdict);
-        }
+        let replies = stream::iter([result(OWN)]).chain(stream::pending());
+        assert_eq!(judge_replies(OWN, replies).await, Verdict::Confirmed);
     }
 }

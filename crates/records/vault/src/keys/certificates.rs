@@ -9,11 +9,10 @@ use bailiwick_api::session::{
     CallForKeys, CallForKeysReply, CertificateDraft, CertificateList, Certificates,
     ListCertificates, LoggedCertificate, ReadCertificates,
 };
-use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::reserve::{AbsentMember, KeyReserve, ReserveSummary};
-use bailiwick_shard::{CertificatePlan, CommandBody, Feature, Outcome, query, view};
+use bailiwick_shard::{CertificatePlan, CommandBody, Outcome, query, view};
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{CommandKey, Identity, ShardId, Timestamp};
@@ -73,8 +72,6 @@ impl Vault {
         peer: &Identity,
         shard: ShardId,
     ) -> Result<Vec<ReserveSummary>, Refusal> {
-        self.versions
-            .serve(Feature::KeyReserves.version(), calls::READ_RESERVES)?;
         self.check_enrolled(peer, shard).await?;
         self.query(shard, |store| query::reserves(store)).await
     }

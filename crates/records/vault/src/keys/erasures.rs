@@ -6,7 +6,7 @@ use bailiwick_api::erasure::{ErasurePage, ReadErasures};
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadHeld};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::evidence::Evidence;
-use bailiwick_shard::{CommandBody, Feature, query};
+use bailiwick_shard::{CommandBody, query};
 use bailiwick_types::{Identity, KeyId, ShardId};
 
 use crate::Vault;
@@ -72,21 +72,14 @@ impl Vault {
             self.check_knows_partitions(shard).await?;
         }
 
-        if let CommandBody::EndPeriod { kid } = body {
-            if !self
-                .versions
-                .all_vaults_support(Feature::PartitionedPeriodEnds.version())
-            {
-                return Ok(false);
-            }
-
-            if shard.partition == 0 {
-                let dropped = self
-                    .query(shard, |store| query::dropped_periods(store))
-                    .await?;
-                if dropped.contains(&kid) {
-                    return self.end_dropped_periods(shard, dropped).await;
-                }
+        if let CommandBody::EndPeriod { kid } = body
+            && shard.partition == 0
+        {
+            let dropped = self
+                .query(shard, |store| query::dropped_periods(store))
+                .await?;
+            if dropped.contains(&kid) {
+                return self.end_dropped_periods(shard, dropped).await;
             }
         }
 

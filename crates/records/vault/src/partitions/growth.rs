@@ -5,7 +5,7 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls;
 use bailiwick_envelope::layout::{Growth, LayoutHistory};
-use bailiwick_shard::{CommandBody, CopiedLayout, Feature, Proof, query};
+use bailiwick_shard::{CommandBody, CopiedLayout, Proof, query};
 use bailiwick_types::{Identity, RejectionCode, ShardId};
 
 use crate::Vault;
@@ -20,8 +20,6 @@ impl Vault {
         (shard, count): (ShardId, u16),
         proof: Option<Proof>,
     ) -> Result<bool, Refusal> {
-        self.versions
-            .serve(Feature::Growth.version(), calls::GROW.unsigned())?;
         let home = ShardId::home(shard.jurisdiction);
         let (history, groups) = self.own_layout(home).await?;
         let present = history.latest().count();

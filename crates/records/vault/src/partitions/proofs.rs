@@ -5,7 +5,6 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::layout::Layout;
-use bailiwick_shard::version::HOME_PROOFS_SINCE;
 use bailiwick_shard::{HomeProof, SignedHold, query};
 use bailiwick_types::{HoldId, ShardId};
 
@@ -13,14 +12,13 @@ use crate::Vault;
 use crate::access::root::{COPY_SIGNERS, SignerUpdate};
 
 impl Vault {
-    /// Sends a proof to a further partition, if every vault can verify it.
+    /// Sends a proof to a further partition.
     pub(super) async fn send_proof(
         &self,
         shard: ShardId,
         proof: Option<HomeProof>,
     ) -> Result<(), Refusal> {
-        let is_needed = shard.partition > 0 && self.versions.all_vaults_support(HOME_PROOFS_SINCE);
-        let Some(proof) = proof.filter(|_| is_needed) else {
+        let Some(proof) = proof.filter(|_| shard.partition > 0) else {
             return Ok(());
         };
         let message = (shard, SignerUpdate::Proof(proof));

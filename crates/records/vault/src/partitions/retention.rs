@@ -13,7 +13,7 @@ use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::partition::{KeptScope, PARTITIONS};
-use bailiwick_shard::{Feature, query};
+use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
@@ -71,13 +71,6 @@ impl Vault {
         else {
             return Ok(());
         };
-
-        if !self
-            .versions
-            .all_vaults_support(Feature::PartitionedRetention.version())
-        {
-            return Ok(());
-        }
 
         let mut waiting: Vec<u16> = (0..layout.count())
             .filter(|&partition| {
@@ -139,24 +132,17 @@ impl Vault {
     }
 
     /// Asks the home group's leader whether this partition has been told about every hold. It may
-    /// have missed one while it had no leader or quorum. Returns `false` if that leader runs an
-    /// earlier release and cannot answer.
+    /// have missed one while it had no leader or quorum.
     ///
     /// # Errors
     /// Returns a transient refusal while this partition may be missing a hold.
-    pub(crate) async fn confirm_notified(&self, shard: ShardId) -> Result<bool, Refusal> {
+    pub(crate) async fn confirm_notified(&self, shard: ShardId) -> Result<(), Refusal> {
         let home = ShardId::home(shard.jurisdiction);
         let message = CheckNotified { shard };
-        // Try twice. A vault of an earlier release refuses the call even if it is no longer the
-        // leader, and the second call looks up the leader again.
-        for _ in 0..2 {
-            match self.call_group(home, calls::CHECK_NOTIFIED, &message).await {
-                Ok(Accepted) => return Ok(true),
-                Err(refusal) if calls::CHECK_NOTIFIED.is_too_old(&refusal) => {}
-                Err(_) => return Err(Refusal::Unavailable),
-            }
+        match self.call_group(home, calls::CHECK_NOTIFIED, &message).await {
+            Ok(Accepted) => Ok(()),
+            Err(_) => Err(Refusal::Unavailable),
         }
-        Ok(false)
     }
 
     /// Answers [`Self::confirm_notified`] as the home group's leader.

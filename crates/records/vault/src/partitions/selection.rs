@@ -25,7 +25,6 @@ use bailiwick_types::{
 use crate::Vault;
 use crate::confirmation::readings::Part;
 use crate::proposals::{CallContext, refuse_unless};
-use crate::requests::release::PageQuery;
 use crate::requests::submission::Enclosures;
 
 /// The number of attempts to log a request, when other requests keep logging newer partition roots
@@ -230,11 +229,7 @@ impl Vault {
         request: &DisclosureRequest,
         spent: &[KeyId],
     ) -> Result<(), Refusal> {
-        if spent.is_empty()
-            || !self
-                .versions
-                .all_vaults_support(Feature::SpentPeriods.version())
-        {
+        if spent.is_empty() {
             return Ok(());
         }
         let kept = vec![kept_scope(request)];
@@ -252,11 +247,6 @@ impl Vault {
         message: FreezePart,
         rules: Option<PartRules>,
     ) -> Result<FrozenPart, Refusal> {
-        if rules.is_some() {
-            let version = Feature::DoubtfulRecords.version();
-            self.versions.serve(version, calls::FREEZE_EXTENDED_PART)?;
-        }
-
         let shard = message.shard;
         let known = message.known;
         let id = message.request.id();
@@ -269,7 +259,7 @@ impl Vault {
             if !Feature::PartitionedSearches.is_in(adopted) {
                 return Err(Refusal::Unavailable);
             }
-        } else if self.versions.all_vaults_support(Feature::Entries.version()) {
+        } else {
             let kept = vec![kept_scope(&message.request)];
             let body = CommandBody::KeepRecords { shard, kept };
             self.propose_own(shard, body).await?;
@@ -345,7 +335,6 @@ impl Vault {
         &self,
         recipient: &Name,
         read: ReadCiphertext,
-        read_page: PageQuery,
     ) -> Result<Ciphertexts, Refusal> {
         let home = ShardId::home(read.shard.jurisdiction);
         let check = CheckRelease {
@@ -355,7 +344,7 @@ impl Vault {
         };
         let _: Accepted = self.call_group(home, calls::CHECK_RELEASE, &check).await?;
         self.query(read.shard, move |store| {
-            read_page(store, read.request, read.from, read.limit)
+            query::part_records(store, read.request, read.from, read.limit)
         })
         .await?
         .ok_or(Refusal::NotFound(format!("request {}", read.request)))

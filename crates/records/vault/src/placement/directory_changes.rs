@@ -7,13 +7,11 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_envelope::residency::Residency;
-use bailiwick_shard::Feature;
 use bailiwick_shard::directory::DirectoryCommandBody;
 use bailiwick_types::RejectionCode;
 
 use super::residency::listed_rules;
 use crate::Vault;
-use crate::calls::READ_RESIDENCY;
 use crate::proposals::{CallContext, refuse_unless};
 
 impl Vault {
@@ -45,14 +43,7 @@ impl Vault {
             _ => return Ok(body),
         };
 
-        match self
-            .versions
-            .serve(Feature::Residency.version(), READ_RESIDENCY)
-        {
-            // No group has rules of its own while some vault is too old for them.
-            Err(Refusal::NotFound(_)) => return Ok(body),
-            served => served?,
-        }
+        self.versions.check_upgraded()?;
 
         let view = self.current_directory().await.ok_or(Refusal::Unavailable)?;
         let Some(entry) = view.jurisdiction(jurisdiction) else {

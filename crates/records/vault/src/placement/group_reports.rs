@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 
+use bailiwick_client::calls::READ_REPLICA_STATUS;
 use bailiwick_consensus::GroupReport;
 use bailiwick_shard::query;
 use bailiwick_topology::{ClusterView, GroupEntry};
@@ -54,7 +55,7 @@ impl Vault {
         others.dedup();
         let id = group.id;
         let asked = others.into_iter().map(|node| async move {
-            let replicas = self.ask_replica_status(node).await.ok()?;
+            let replicas = self.ask_node(node, READ_REPLICA_STATUS, &()).await.ok()?;
             let replica = replicas.iter().find(|replica| replica.group.id == id)?;
             Some((node, replica.dependable_entry()?))
         });

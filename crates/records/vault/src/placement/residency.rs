@@ -14,10 +14,7 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::residency::Residency;
 use bailiwick_shard::directory::{ChangeJurisdiction, DirectoryCommandBody, DirectoryRejection};
-use bailiwick_shard::{
-    CommandBody, CommandVersion, Feature, Proof, ResidencyRow, ResidencyStatus, ResidencyStep,
-    query,
-};
+use bailiwick_shard::{CommandBody, Proof, ResidencyRow, ResidencyStatus, ResidencyStep, query};
 use bailiwick_topology::{ClusterView, GroupEntry, JurisdictionEntry, JurisdictionState};
 use bailiwick_types::{GroupId, Jurisdiction, NodeId, Region, RejectionCode, ShardId};
 use futures::future::join_all;
@@ -25,11 +22,10 @@ use tokio::time::{sleep, timeout};
 
 use super::reconciler::is_in_contact;
 use crate::Vault;
-use crate::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY};
+use crate::calls::{FOLLOW_RESIDENCY, READ_RESIDENCY};
 use crate::proposals::{CallContext, directory_rejection, refuse_unless};
 use crate::queries::read_inline;
 
-const VERSION: CommandVersion = Feature::Residency.version();
 /// The least time between two checks of a group's rules by its leader.
 const PAUSE: Duration = Duration::from_millis(500);
 /// The further time between two checks while nothing changes.
@@ -85,7 +81,6 @@ impl Vault {
     }
 
     pub(crate) async fn read_residency(&self, shard: ShardId) -> Result<ResidencyStatus, Refusal> {
-        self.versions.serve(VERSION, READ_RESIDENCY)?;
         match self.own_residency(shard) {
             // After a restart, a replica that the directory does not place here stays closed.
             Err(Refusal::NoSuchShard(_)) if self.may_have_closed_group() => {
@@ -112,7 +107,6 @@ impl Vault {
         (shard, rules): (ShardId, Residency),
         proof: Option<Proof>,
     ) -> Result<ResidencyRow, Refusal> {
-        self.versions.serve(VERSION, CHANGE_RESIDENCY.unsigned())?;
         let present = self.leaders_residency(shard).await?.rules;
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         check_possible(&view, shard.jurisdiction, &rules)?;
@@ -158,7 +152,7 @@ impl Vault {
     }
 
     async fn tend_residency_once(&self, shard: ShardId, group: GroupId) -> Result<(), Refusal> {
-        self.versions.serve(VERSION, READ_RESIDENCY)?;
+        self.versions.check_upgraded()?;
         self.check_leads(shard)?;
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         let entry = entry_of(&view, shard.jurisdiction)?;

@@ -11,7 +11,7 @@ use bailiwick_api::session::{Certificates, ReadCertificates};
 use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_service::config::PublicSection;
-use bailiwick_shard::{Feature, query};
+use bailiwick_shard::query;
 use bailiwick_tlog::{SignedCheckpoint, sign_checkpoint};
 use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{GroupId, ShardId};
@@ -72,11 +72,7 @@ impl Vault {
             let until = Instant::now() + patience;
             let logs = futures::stream::iter(self.home_groups());
 
-            let step = if self.versions.all_vaults_support(Feature::Padding.version()) {
-                public.size_step
-            } else {
-                0
-            };
+            let step = public.size_step;
 
             let publish = async |(shard, group): (ShardId, GroupId)| {
                 let period = ReadPublication { shard, end, step };

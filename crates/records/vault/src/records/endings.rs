@@ -10,13 +10,11 @@ use bailiwick_client::calls;
 use bailiwick_envelope::ending::{
     DoubtfulEnding, EndingAcceptance, UnconfirmedEndings, WaitingEnding,
 };
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Proof, query};
+use bailiwick_shard::{CommandBody, Outcome, Proof, query};
 use bailiwick_types::{Identity, PeerRole, RejectionCode, ShardId, Timestamp};
 
 use crate::Vault;
 use crate::proposals::{CallContext, refuse_unless, unexpected_outcome};
-
-const VERSION: CommandVersion = Feature::UnconfirmedEndings.version();
 
 impl Vault {
     /// Stores endings that were over the budget, or that refused numbers imply. If too many are
@@ -28,8 +26,6 @@ impl Vault {
         message: ReportEndings,
         proof: Option<Proof>,
     ) -> Result<Vec<Option<WaitingEnding>>, Refusal> {
-        self.versions
-            .serve(VERSION, calls::KEEP_ENDINGS.unsigned())?;
         let shard = message.shard;
         if message.endings.iter().any(|ending| !ending.is_other_case) {
             let has_room = self
@@ -67,8 +63,6 @@ impl Vault {
         (shard, until): (ShardId, Timestamp),
         proof: Option<Proof>,
     ) -> Result<UnconfirmedEndings, Refusal> {
-        self.versions
-            .serve(VERSION, calls::ACCEPT_ENDINGS.unsigned())?;
         let body = CommandBody::AcceptEndings(until);
         self.propose_repeatable(call, shard, body, proof).await?;
         tracing::warn!(by = %call.peer, group = %shard, %until, "an operator accepted endings");
@@ -98,7 +92,6 @@ impl Vault {
         peer: &Identity,
         ReadOrder { shard, request }: ReadOrder,
     ) -> Result<Vec<DoubtfulEnding>, Refusal> {
-        self.versions.serve(VERSION, calls::READ_DOUBTFUL_ENDINGS)?;
         self.check_enrolled(peer, shard).await?;
         if peer.role == PeerRole::Recipient {
             self.check_released(&peer.id, shard, request).await?;

@@ -17,7 +17,7 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::Encoder;
 use bailiwick_envelope::event::SNAPSHOT_CASE;
 use bailiwick_envelope::evidence::LabelList;
-use bailiwick_shard::{CommandBody, Feature};
+use bailiwick_shard::CommandBody;
 use bailiwick_transport::Procedure;
 use bailiwick_types::{CommandKey, Identity, Minute, Name, ShardId};
 
@@ -50,8 +50,7 @@ fn check_case(case: &str) -> Result<(), Refusal> {
 }
 
 impl Vault {
-    /// Tells a caller on which days a subject has records, for a query that names no case. Callers
-    /// of earlier versions send such queries.
+    /// Tells a caller on which days a subject has records, for a query that names no case.
     pub(crate) async fn list_labels(
         &self,
         peer: &Identity,
@@ -76,24 +75,19 @@ impl Vault {
         });
 
         check_case(&case)?;
-        if self
-            .versions
-            .all_vaults_support(Feature::LoggedLookups.version())
-        {
-            let lookup = LogLookup {
-                shard: ShardId::home(list.shard.jurisdiction),
-                by: peer.id.clone(),
-                key,
-                case,
-            };
-            match self.check_leads(lookup.shard) {
-                Ok(_) => self.enter_lookup(lookup, None).await?,
-                Err(_) => {
-                    self.call_group(lookup.shard, calls::LOG_LOOKUP, &lookup)
-                        .await?
-                }
-            };
-        }
+        let lookup = LogLookup {
+            shard: ShardId::home(list.shard.jurisdiction),
+            by: peer.id.clone(),
+            key,
+            case,
+        };
+        match self.check_leads(lookup.shard) {
+            Ok(_) => self.enter_lookup(lookup, None).await?,
+            Err(_) => {
+                self.call_group(lookup.shard, calls::LOG_LOOKUP, &lookup)
+                    .await?
+            }
+        };
 
         self.confirmed_query(list.shard, list).await
     }
@@ -106,8 +100,6 @@ impl Vault {
         peer: &Identity,
         message: LookUpAccounts,
     ) -> Result<FoundAccounts, Refusal> {
-        self.versions
-            .serve(Feature::CombinedLookups.version(), calls::LOOK_UP_ACCOUNTS)?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Procedure::LogLookups, |e| {
@@ -126,10 +118,6 @@ impl Vault {
         peer: &Identity,
         message: LookUpAccounts,
     ) -> Result<Vec<Option<Minute>>, Refusal> {
-        self.versions.serve(
-            Feature::LastAddress.version(),
-            calls::LOOK_UP_LAST_ADDRESSES,
-        )?;
         let LookUpAccounts { shard, lines, case } = message;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Procedure::LogLookups, |e| {
@@ -147,11 +135,6 @@ impl Vault {
         peer: &Identity,
         message: LookUpConfirmations,
     ) -> Result<ConfirmationPage, Refusal> {
-        self.versions.serve(
-            Feature::CombinedLookups.version(),
-            calls::LOOK_UP_CONFIRMATIONS,
-        )?;
-
         let shard = message.shard;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Procedure::LogLookups, |e| {

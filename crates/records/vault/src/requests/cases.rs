@@ -11,7 +11,7 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::case::{OrderForMember, RequestView};
 use bailiwick_envelope::order::{COVER_NOTE_FILE, SealedFile};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
-use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
+use bailiwick_shard::{CommandBody, Outcome, Proof, query};
 use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
 use bytes::Bytes;
 
@@ -119,11 +119,7 @@ impl Vault {
                 service: is_handed_on.then(|| call.peer.id.clone()),
             }
         } else {
-            statement_command(
-                statement,
-                self.versions
-                    .all_vaults_support(Feature::Vouching.version()),
-            )
+            statement_command(statement)
         };
 
         self.change_case(&CallContext { peer, ..*call }, shard, request, body)
@@ -131,8 +127,8 @@ impl Vault {
     }
 
     /// Refuses one person's statement that the enforcing authority has cleared an order, if that
-    /// authority was never notified. The check is made here because approvers of earlier builds
-    /// would believe the statement, and the shard accepts it until all vaults are upgraded.
+    /// authority was never notified. A group checks that itself only after it has adopted a
+    /// command version.
     async fn check_clearance(
         &self,
         shard: ShardId,
@@ -267,36 +263,11 @@ impl Vault {
     }
 }
 
-/// Chooses the command for a statement that was signed with a key file. Statements that others rely
-/// on use the newer `Vouch` command. Until every vault supports it, they are stored like other
-/// statements, because a case cannot wait for an upgrade.
-fn statement_command(statement: Box<CaseStatement>, may_vouch: bool) -> CommandBody {
+/// Chooses the command for a statement that was signed with a key file. The group checks who may
+/// make a statement that others rely on.
+fn statement_command(statement: Box<CaseStatement>) -> CommandBody {
     match statement.what {
-        Stated::EnforcingCleared | Stated::Validated(_) if may_vouch => {
-            CommandBody::Vouch { statement }
-        }
+        Stated::EnforcingCleared | Stated::Validated(_) => CommandBody::Vouch { statement },
         _ => CommandBody::StateCase { statement },
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use bailiwick_envelope::SigningKey;
-    use bailiwick_types::Timestamp;
-
-    use super::*;
-
-    /// An order can be validated even while a vault of an earlier build is still running.
-    #[test]
-    fn vouching_statements_are_accepted_during_an_upgrade() {
-        let key = SigningKey::from_bytes(&[1; 32]);
-        let request = RequestId([1; 32]);
-        let what = Stated::EnforcingCleared;
-        let by = "vera".parse().expect("a name");
-        let statement = CaseStatement::sign(request, what, by, Timestamp(0), &key);
-        let version =
-            |may_vouch| statement_command(Box::new(statement.clone()), may_vouch).version();
-        assert_eq!(version(true), Feature::Vouching.version());
-        assert!(version(false) < Feature::Vouching.version());
     }
 }

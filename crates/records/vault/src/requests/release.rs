@@ -16,15 +16,12 @@ use bailiwick_api::search::{FindRecordPage, FindRecords, ReadPartGaps};
 use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::details::SealedDetails;
-use bailiwick_envelope::evidence::{Ciphertexts, FoundRecords, RecordOfToken};
+use bailiwick_envelope::evidence::{Ciphertexts, FoundRecords};
 use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::search::SearchGap;
-use bailiwick_shard::{
-    CommandBody, Feature, MemberRefusal, Outcome, Proof, Rejection, query, view,
-};
+use bailiwick_shard::{CommandBody, MemberRefusal, Outcome, Proof, Rejection, query, view};
 use bailiwick_types::limits::PARTIAL_CHUNK_RECORDS;
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::ReadStore;
 use bailiwick_types::{Identity, Name, RejectionCode, RequestId, Role, ShardId, Slot};
 use tokio::time::Instant;
 
@@ -39,10 +36,6 @@ use crate::queries::{read_inline, read_records, wait_deadline};
 const PARTIALS_BYTES: usize = 3 << 20;
 /// How often the partials that wait in memory for their recipients are checked for expiry.
 const EXPIRY_PERIOD: Duration = Duration::from_secs(60);
-
-/// A query for a page of a request's records, from an index and up to a limit.
-pub(crate) type PageQuery =
-    fn(&dyn ReadStore, RequestId, u32, u32) -> Result<Option<Ciphertexts>, StoreError>;
 
 impl Vault {
     pub(crate) async fn append_release(
@@ -68,16 +61,7 @@ impl Vault {
                     outcome => Err(unexpected_outcome(&outcome)),
                 };
             }
-            MemberAnswer::RefuseSigned(refusal)
-                if self
-                    .versions
-                    .all_vaults_support(Feature::Refusals.version()) =>
-            {
-                CommandBody::RecordRefusal { refusal }
-            }
-            MemberAnswer::RefuseSigned(refusal) => {
-                unsigned_refusal(refusal.request, refusal.role, refusal.slot, refusal.reason)
-            }
+            MemberAnswer::RefuseSigned(refusal) => CommandBody::RecordRefusal { refusal },
             MemberAnswer::Refuse {
                 request,
                 role,
@@ -227,43 +211,17 @@ impl Vault {
         }
     }
 
-    /// Returns a page of the ciphertexts of a selection that is being released. Only the request's
-    /// recipient may read them.
-    pub(crate) async fn read_ciphertext(
-        &self,
-        recipient: &Name,
-        read: ReadCiphertext,
-    ) -> Result<Ciphertexts, Refusal> {
-        if read.shard.partition > 0 {
-            return self
-                .read_part_ciphertext(recipient, read, query::part_ciphertexts)
-                .await;
-        }
-        self.read_home_records(recipient, read, query::ciphertexts)
-            .await
-    }
-
-    /// Works like [`Self::read_ciphertext`], but keeps the records' search tokens and details.
+    /// Returns a page of the records of a selection that is being released, with their search
+    /// tokens and details. Only the request's recipient may read them.
     pub(crate) async fn read_whole_records(
         &self,
         recipient: &Name,
         read: ReadCiphertext,
     ) -> Result<Ciphertexts, Refusal> {
         if read.shard.partition > 0 {
-            return self
-                .read_part_ciphertext(recipient, read, query::part_records)
-                .await;
+            return self.read_part_ciphertext(recipient, read).await;
         }
-        self.read_home_records(recipient, read, query::whole_records)
-            .await
-    }
 
-    async fn read_home_records(
-        &self,
-        recipient: &Name,
-        read: ReadCiphertext,
-        read_page: PageQuery,
-    ) -> Result<Ciphertexts, Refusal> {
         let count = self
             .request_of_recipient(recipient, read.shard, read.request)
             .await?
@@ -273,7 +231,7 @@ impl Vault {
         let store = self.linearizable_view(read.shard).await?;
         check_not_frozen(&store)?;
         let page = read_records(count.min(limit), move || {
-            read_page(&store, read.request, read.from, limit)
+            query::whole_records(&store, read.request, read.from, limit)
         })
         .await?;
         let missing = Refusal::NotFound(format!("request {}", read.request));
@@ -296,34 +254,6 @@ impl Vault {
             .await?;
         page.map(|evidence| evidence.sessions)
             .ok_or_else(|| Refusal::NotFound(format!("request {}", read.request)))
-    }
-
-    /// Answers the search of a recipient of an earlier release. Such a recipient would ignore a
-    /// record with details, and report that nobody was found, so it is refused if there is one. It
-    /// is also refused with several partitions, because it asks only the home group.
-    pub(crate) async fn find_records(
-        &self,
-        recipient: &Name,
-        message: FindRecords,
-    ) -> Result<FoundRecords, Refusal> {
-        let is_partitioned = self.partitions(message.shard).await? > 1;
-        let found = self
-            .find_record_page(recipient, FindRecordPage::new(message, 0))
-            .await?;
-        let has_details = |record: &RecordOfToken| {
-            SealedDetails::behind(record.label.category, &record.ciphertext).is_some()
-        };
-
-        if is_partitioned || found.records.iter().any(has_details) {
-            return Err(Refusal::Rejected {
-                code: RejectionCode::UpgradeFirst,
-                message: "this program is too old to read the records that the search has found: \
-                          upgrade it, and run the search again"
-                    .to_owned(),
-            });
-        }
-
-        Ok(found)
     }
 
     /// Returns a page of the records that match the tokens of a search that is being released. Only
@@ -431,8 +361,7 @@ impl Vault {
         Ok(Accepted)
     }
 
-    /// Logs the answer that a recipient is about to write to the authority. Refuses while some
-    /// vault is too old to read that leaf.
+    /// Logs the answer that a recipient is about to write to the authority.
     pub(crate) async fn log_answer(
         &self,
         call: &CallContext<'_>,
@@ -441,7 +370,6 @@ impl Vault {
         let request = message.request;
         let manifest = message.manifest;
         let body = CommandBody::LogAnswer { request, manifest };
-        self.versions.serve(body.version(), calls::LOG_ANSWER)?;
         self.propose(call, message.shard, body).await?;
         Ok(Accepted)
     }

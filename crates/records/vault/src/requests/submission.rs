@@ -5,7 +5,6 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::order::SubmitFilePart;
 use bailiwick_api::request::{SubmitRequest, SubmitWithFiles};
-use bailiwick_client::calls;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::found::FOUND_FILE;
@@ -13,15 +12,13 @@ use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::order::SealedFile;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_service::calls::NOTE_REQUEST;
-use bailiwick_shard::rejection::PartitionRejection;
 use bailiwick_shard::{
-    CommandBody, Entry, Feature, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder, query,
+    CommandBody, Entry, FrozenParts, OrderWithFiles, Outcome, SubmittedOrder, query,
 };
 use bailiwick_types::{Identity, Name, RequestId, ShardId};
 
 use crate::Vault;
-use crate::proposals::{CallContext, shard_rejection};
+use crate::proposals::CallContext;
 
 /// The parts of a submission that only some requests have.
 #[derive(Clone, Default)]
@@ -37,8 +34,6 @@ impl Vault {
         call: &CallContext<'_>,
         (message, extensions): (SubmitWithFiles, RequestExtensions),
     ) -> Result<RequestView, Refusal> {
-        self.versions
-            .serve(Feature::Extensions.version(), calls::SUBMIT_EXTENDED)?;
         let enclosures = Enclosures {
             files: message.files,
             extensions: Some(extensions),
@@ -65,8 +60,6 @@ impl Vault {
         peer: &Identity,
         (shard, request, note): (ShardId, RequestId, IntakeNote),
     ) -> Result<Accepted, Refusal> {
-        self.versions
-            .serve(Feature::Extensions.version(), NOTE_REQUEST)?;
         let body = CommandBody::NoteRequest(request, note);
         self.propose_as(&peer.id, shard, body).await?;
         Ok(Accepted)
@@ -83,15 +76,12 @@ impl Vault {
             .await
     }
 
-    /// Accepts a request together with its order's attachments. Refuses while some vault is too old
-    /// to store them.
+    /// Accepts a request together with its order's attachments.
     pub(crate) async fn submit_with_files(
         &self,
         call: &CallContext<'_>,
         message: SubmitWithFiles,
     ) -> Result<RequestView, Refusal> {
-        self.versions
-            .serve(Feature::OrderFiles.version(), calls::SUBMIT_WITH_FILES)?;
         let enclosures = Enclosures {
             files: message.files,
             extensions: None,
@@ -105,8 +95,6 @@ impl Vault {
         call: &CallContext<'_>,
         message: SubmitFilePart,
     ) -> Result<(), Refusal> {
-        self.versions
-            .serve(Feature::FileParts.version(), calls::SUBMIT_FILE_PART)?;
         let body = CommandBody::KeepFilePart {
             request: message.request,
             part: message.part,
@@ -141,17 +129,7 @@ impl Vault {
         enclosures: Enclosures,
         layout: Layout,
     ) -> Result<RequestView, Refusal> {
-        let count = layout.count();
-        if count > 1
-            && message.request.purpose == Purpose::Search
-            && !self
-                .versions
-                .all_vaults_support(Feature::PartitionedSearches.version())
-        {
-            return Err(shard_rejection(&PartitionRejection::Search.into()));
-        }
-
-        if count > 1 {
+        if layout.count() > 1 {
             return self.submit_parts(call, message, enclosures, layout).await;
         }
 

@@ -56,16 +56,15 @@ impl Vault {
             return Ok(false);
         }
 
+        self.versions.check_upgraded()?;
+
         let store = self.host.read_local(group);
         let now = clock::now();
         let store = store.map_err(read_refusal)?;
-        let indexes = self
-            .versions
-            .all_vaults_support(CommandBody::IndexPeriods.version());
+        let in_force = self.versions.in_force();
 
-        let due = read_blocking(move || DueWork::of(&store, shard, now)).await?;
+        let due = read_blocking(move || DueWork::of(&store, shard, now, in_force)).await?;
         let state = state.get_or_insert_with(|| LeaderState {
-            allowed_before: due.may_delete_until,
             ends_after: Instant::now(),
             asks_after: Instant::now(),
             pace: Pace::default(),
@@ -75,9 +74,7 @@ impl Vault {
         }
 
         for body in due.activations {
-            if self.versions.all_vaults_support(body.version())
-                && let Err(refusal) = self.propose_own(shard, body).await
-            {
+            if let Err(refusal) = self.propose_own(shard, body).await {
                 tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
             }
         }
@@ -102,11 +99,10 @@ impl Vault {
             state.asks_after = Instant::now() + ERASURE_RETRY;
         }
 
-        let has_new_keep_list = due.may_delete_until != state.allowed_before;
-        let may_delete = (due.sweep || due.purge || due.retracted)
-            && self.knows_all_holds(shard, has_new_keep_list).await;
+        let may_delete =
+            (due.sweep || due.purge || due.retracted) && self.knows_all_holds(shard).await;
         let steps = [
-            (due.index && indexes).then_some(CommandBody::IndexPeriods),
+            due.index.then_some(CommandBody::IndexPeriods),
             due.forget.then_some(CommandBody::Forget),
             due.confirm_endings.then_some(CommandBody::ConfirmEndings),
             (due.purge && may_delete).then_some(CommandBody::PurgeErased),
@@ -125,9 +121,7 @@ impl Vault {
         }
 
         if due.sweep && may_delete {
-            more |= self
-                .sweep(shard, has_new_keep_list, &mut state.pace)
-                .await?;
+            more |= self.sweep(shard, &mut state.pace).await?;
         } else {
             state.pace = Pace::default();
         }
@@ -152,12 +146,7 @@ impl Vault {
     }
 
     /// Deletes due records for one round, and returns whether more remain.
-    async fn sweep(
-        &self,
-        shard: ShardId,
-        has_new_keep_list: bool,
-        pace: &mut Pace,
-    ) -> Result<bool, Refusal> {
+    async fn sweep(&self, shard: ShardId, pace: &mut Pace) -> Result<bool, Refusal> {
         let until = Instant::now() + ROUND;
         loop {
             let begun = Instant::now();
@@ -191,21 +180,15 @@ impl Vault {
             if !rest.is_zero() {
                 tokio::time::sleep(rest).await;
             }
-            if until <= Instant::now() || !self.knows_all_holds(shard, has_new_keep_list).await {
+            if until <= Instant::now() || !self.knows_all_holds(shard).await {
                 return Ok(true);
             }
         }
     }
 
-    /// Returns whether a group knows of all holds, and so may delete due records. A home group that
-    /// runs an earlier version cannot confirm that. It is then enough that the home group has sent
-    /// its list of records to keep since this vault became leader.
-    async fn knows_all_holds(&self, shard: ShardId, has_new_keep_list: bool) -> bool {
-        shard.partition == 0
-            || self
-                .confirm_notified(shard)
-                .await
-                .is_ok_and(|is_confirmed| is_confirmed || has_new_keep_list)
+    /// Returns whether a group knows of all holds, and so may delete due records.
+    async fn knows_all_holds(&self, shard: ShardId) -> bool {
+        shard.partition == 0 || self.confirm_notified(shard).await.is_ok()
     }
 
     /// Proposes a command that does one batch of maintenance, such as deleting due records, and
@@ -222,8 +205,7 @@ impl Vault {
     }
 
     /// Opens the current quarter of the report, closing the previous one, so that cases are counted
-    /// from the very first. While some vault does not support that command, nothing is counted and
-    /// all other work continues.
+    /// from the very first.
     pub(crate) async fn open_report_period(&self, shard: ShardId) {
         let Some(group) = self
             .group(shard)
@@ -242,13 +224,12 @@ impl Vault {
             return;
         }
 
-        // Adopt the newest version first, because a whole quarter is counted by the rules of the
+        // Adopt the version in force first, because a whole quarter is counted by the rules of the
         // version in use at its start.
-        let newest = CommandBody::Adopt(CommandVersion::NEWEST);
+        let in_force = self.versions.in_force();
         let adopted = read_inline(|| query::adopted_version(&store));
-        if adopted.is_ok_and(|adopted| adopted < CommandVersion::NEWEST)
-            && self.versions.all_vaults_support(newest.version())
-            && let Err(refusal) = self.propose_own(shard, newest).await
+        if adopted.is_ok_and(|adopted| adopted < in_force)
+            && let Err(refusal) = self.propose_own(shard, CommandBody::Adopt(in_force)).await
         {
             tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
         }
@@ -261,9 +242,6 @@ impl Vault {
 
 /// The maintenance state that a vault keeps while it leads a group.
 struct LeaderState {
-    /// The time until which the home group had allowed this group to delete, as it was when this
-    /// vault became leader.
-    allowed_before: Option<Timestamp>,
     /// The earliest time at which to retry ending the key periods that are waiting for other
     /// partitions.
     ends_after: Instant,
@@ -283,8 +261,6 @@ impl LeaderState {
 #[derive(Default)]
 struct DueWork {
     partitions: u16,
-    /// The time until which a group may delete records, in a jurisdiction with several partitions.
-    may_delete_until: Option<Timestamp>,
     settle: bool,
     sweep: bool,
     /// Whether records of erased subjects wait for deletion.
@@ -306,13 +282,16 @@ struct DueWork {
 }
 
 impl DueWork {
-    fn of(store: &dyn ReadStore, shard: ShardId, now: Timestamp) -> Result<Self, StoreError> {
+    fn of(
+        store: &dyn ReadStore,
+        shard: ShardId,
+        now: Timestamp,
+        in_force: CommandVersion,
+    ) -> Result<Self, StoreError> {
         let partitions = query::partitions(store)?;
-        let may_delete_until = query::may_delete_until(store)?;
         let forget = query::must_forget(store, now)?;
         let known = Self {
             partitions,
-            may_delete_until,
             forget,
             ..Self::default()
         };
@@ -332,7 +311,7 @@ impl DueWork {
             retracted: query::due_retraction(store, now)?.is_some(),
             confirm_endings: query::must_confirm_endings(store, now)?,
             count: is_home && behind && !query::certificates(store)?.is_empty(),
-            activations: activations(store, shard)?,
+            activations: activations(store, shard, in_force)?,
             erase: query::next_erasure(store, now)?,
             has_emptied_periods: is_home && !query::emptied_lasting_periods(store, now)?.is_empty(),
             index: is_home && query::must_index(store, now)?,
@@ -342,15 +321,19 @@ impl DueWork {
     }
 }
 
-/// Returns the commands that permanently enable new behaviour. They are proposed as soon as every
-/// vault supports them.
-fn activations(store: &dyn ReadStore, shard: ShardId) -> Result<Vec<CommandBody>, StoreError> {
+/// Returns the commands that permanently enable new behaviour. A group that is created during an
+/// upgrade adopts the version in force, and the newest one afterwards.
+fn activations(
+    store: &dyn ReadStore,
+    shard: ShardId,
+    in_force: CommandVersion,
+) -> Result<Vec<CommandBody>, StoreError> {
     let mut activations = Vec::new();
     if shard.partition == 0 && !query::counts_blocks(store)? {
         activations.push(CommandBody::CountBlocks);
     }
-    if query::adopted_version(store)? < CommandVersion::NEWEST {
-        activations.push(CommandBody::Adopt(CommandVersion::NEWEST));
+    if query::adopted_version(store)? < in_force {
+        activations.push(CommandBody::Adopt(in_force));
     }
     Ok(activations)
 }

@@ -4,19 +4,17 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
-use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::hold::SignedHoldDecision;
-use bailiwick_envelope::retraction::{RecordFilter, RetractedCount, Retraction, RetractionPhase};
+use bailiwick_envelope::retraction::{RecordFilter, Retraction, RetractionPhase};
 use bailiwick_envelope::retraction_review::{Protection, RetractionReview, RetractionSize};
-use bailiwick_shard::Feature;
 use bailiwick_shard::query::{self, COUNTING_EFFORT, ProtectedLines};
 use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym};
 use futures::future::try_join_all;
 use tokio::time::timeout;
 
 use crate::Vault;
-use crate::calls::{COUNT_RETRACTED, FIND_PROTECTION, MEASURE_RETRACTION};
+use crate::calls::{FIND_PROTECTION, MEASURE_RETRACTION};
 
 /// How long the partitions have to compare the holds. It is shorter than a caller's attempt, so
 /// that reviewers get the size even if a partition is down.
@@ -30,8 +28,6 @@ impl Vault {
         peer: &Identity,
         (shard, id, enquiry): (ShardId, Digest, Option<SignedHoldDecision>),
     ) -> Result<RetractionReview, Refusal> {
-        self.versions
-            .serve(Feature::RetractionSizes.version(), calls::REVIEW_RETRACTION)?;
         self.check_enrolled(peer, shard).await?;
         if shard.partition > 0 {
             let reason = "only the home group answers this call".to_owned();
@@ -133,41 +129,6 @@ impl Vault {
         self.check_region(peer, shard.jurisdiction)?;
         self.check_home(peer, shard.jurisdiction)?;
         self.measure_here(shard, retraction, subjects).await
-    }
-
-    /// Adds up a retraction's records while some vault cannot measure it yet.
-    pub(super) async fn count_everywhere(
-        &self,
-        home: ShardId,
-        retraction: &Retraction,
-    ) -> Result<RetractedCount, Refusal> {
-        let own = retraction.clone();
-        let mut count = self
-            .query(home, move |store| query::count_retracted(store, &own))
-            .await?;
-
-        let others = self.further_partitions(home).await?.into_iter().map(|to| {
-            let message = (to, retraction.clone());
-            async move { self.call_group(to, COUNT_RETRACTED, &message).await }
-        });
-        for part in try_join_all(others).await? {
-            count.records = count.records.saturating_add(part.records);
-            count.has_more |= part.has_more;
-        }
-        Ok(count)
-    }
-
-    pub(crate) async fn count_retracted(
-        &self,
-        peer: &Identity,
-        (shard, retraction): (ShardId, Retraction),
-    ) -> Result<RetractedCount, Refusal> {
-        self.check_region(peer, shard.jurisdiction)?;
-        self.check_home(peer, shard.jurisdiction)?;
-        self.query(shard, move |store| {
-            query::count_retracted(store, &retraction)
-        })
-        .await
     }
 
     async fn protection_everywhere(

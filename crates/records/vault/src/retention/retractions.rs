@@ -4,14 +4,11 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
-use bailiwick_client::calls;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::index::IndexedRecord;
-use bailiwick_envelope::retraction::{
-    Retraction, RetractionAction, RetractionPhase, RetractionState,
-};
-use bailiwick_shard::{CommandBody, Feature, RetractionStep, query};
+use bailiwick_envelope::retraction::{Retraction, RetractionState};
+use bailiwick_shard::{CommandBody, RetractionStep, query};
 use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym};
 
 use crate::Vault;
@@ -19,53 +16,21 @@ use crate::calls::COPY_RETRACTION;
 use crate::proposals::CallContext;
 
 impl Vault {
-    pub(crate) async fn enter_retraction(
-        &self,
-        call: &CallContext<'_>,
-        (shard, retraction): (ShardId, Retraction),
-    ) -> Result<RetractionState, Refusal> {
-        self.versions
-            .serve(Feature::Retractions.version(), calls::ENTER_RETRACTION)?;
-        self.count_and_enter(call, shard, retraction, BTreeSet::new())
-            .await
-    }
-
     /// Enters a retraction with its accounts' pseudonyms. Only the count uses them, and they are
-    /// not stored.
+    /// not stored. The clerk learns the count only from a logged entry.
     pub(crate) async fn enter_named_retraction(
         &self,
         call: &CallContext<'_>,
         (shard, retraction, subjects): (ShardId, Retraction, BTreeSet<SubjectPseudonym>),
     ) -> Result<RetractionState, Refusal> {
-        let needed = Feature::RetractionSizes.version();
-        self.versions.serve(needed, calls::ENTER_NAMED_RETRACTION)?;
-        self.count_and_enter(call, shard, retraction, subjects)
-            .await
-    }
-
-    /// Counts a retraction's records and enters it. The clerk learns the count only from a logged
-    /// entry.
-    async fn count_and_enter(
-        &self,
-        call: &CallContext<'_>,
-        shard: ShardId,
-        retraction: Retraction,
-        subjects: BTreeSet<SubjectPseudonym>,
-    ) -> Result<RetractionState, Refusal> {
         self.check_enrolled(call.peer, shard).await?;
         self.open_report_period(shard).await;
 
         let id = retraction.id();
-        let needed = Feature::RetractionSizes.version();
-        let body = if self.versions.all_vaults_support(needed) {
-            let size = self
-                .measure_everywhere(shard, &retraction, subjects)
-                .await?;
-            CommandBody::EnterRetraction(Box::new(retraction), size)
-        } else {
-            let count = self.count_everywhere(shard, &retraction).await?;
-            CommandBody::Retraction(RetractionStep::Enter(Box::new(retraction), count))
-        };
+        let size = self
+            .measure_everywhere(shard, &retraction, subjects)
+            .await?;
+        let body = CommandBody::EnterRetraction(Box::new(retraction), size);
 
         self.propose(call, shard, body).await?;
         self.read_retraction(shard, id).await
@@ -77,22 +42,9 @@ impl Vault {
         call: &CallContext<'_>,
         (shard, decision): (ShardId, SignedHoldDecision),
     ) -> Result<RetractionState, Refusal> {
-        self.versions
-            .serve(Feature::Retractions.version(), calls::DECIDE_RETRACTION)?;
         self.check_enrolled(call.peer, shard).await?;
 
         let id = Digest(decision.statement.hold.0);
-
-        // The group would reject a late undoing too, but could not say which vault to upgrade.
-        let known = self
-            .query(shard, move |store| query::retraction(store, id))
-            .await?;
-        if let Some(state) = known
-            && state.phase == RetractionPhase::Final
-            && state.retraction.action_of(&decision) == Some(RetractionAction::Undo)
-        {
-            self.versions.check(Feature::LateUndoing.version())?;
-        }
 
         let step = RetractionStep::Decide(Box::new(decision));
         self.propose(call, shard, CommandBody::Retraction(step))

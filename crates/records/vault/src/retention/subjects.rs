@@ -3,14 +3,13 @@
 
 use bailiwick_api::Refusal;
 use bailiwick_api::account::{
-    AccountDeletions, DeleteAccount, DeleteAccountAt, ReadAccountDeletions, ReadKeptByPolicy,
+    AccountDeletions, DeleteAccountAt, ReadAccountDeletions, ReadKeptByPolicy,
 };
 use bailiwick_api::hold::{EraseSubject, Erased};
-use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, TOMBSTONES_SINCE, query};
-use bailiwick_types::{Name, ShardId, Timestamp};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
+use bailiwick_types::{Name, Timestamp};
 
 use crate::Vault;
 use crate::proposals::{CallContext, unexpected_outcome};
@@ -61,39 +60,12 @@ impl Vault {
 
     /// Records an account's deletion, and returns the time until which the policy keeps records.
     /// Nothing is deleted yet, so a partition need not ask the home group about holds.
-    pub(crate) async fn delete_account(
-        &self,
-        call: &CallContext<'_>,
-        message: DeleteAccount,
-        proof: Option<Proof>,
-    ) -> Result<Option<Timestamp>, Refusal> {
-        self.versions
-            .serve(TOMBSTONES_SINCE, calls::DELETE_ACCOUNT.unsigned())?;
-        let DeleteAccount {
-            shard,
-            subject,
-            last,
-            ..
-        } = message;
-        let body = CommandBody::DeleteAccount {
-            shard,
-            subject,
-            last,
-        };
-        self.propose_deletion(call, shard, body, proof).await
-    }
-
-    /// Works like [`Vault::delete_account`], but spares the later records of the deletion's minute.
     pub(crate) async fn delete_account_at(
         &self,
         call: &CallContext<'_>,
         message: DeleteAccountAt,
         proof: Option<Proof>,
     ) -> Result<Option<Timestamp>, Refusal> {
-        self.versions.serve(
-            Feature::OrderedEvents.version(),
-            calls::DELETE_ACCOUNT_AT.unsigned(),
-        )?;
         self.turn_on(message.shard, Feature::DeletionTimes).await?;
         let body = CommandBody::DeleteAccountAt {
             shard: message.shard,
@@ -102,18 +74,10 @@ impl Vault {
             at: message.at,
             covers_stored: message.covers_stored,
         };
-        self.propose_deletion(call, message.shard, body, proof)
-            .await
-    }
-
-    async fn propose_deletion(
-        &self,
-        call: &CallContext<'_>,
-        shard: ShardId,
-        body: CommandBody,
-        proof: Option<Proof>,
-    ) -> Result<Option<Timestamp>, Refusal> {
-        match self.propose_repeatable(call, shard, body, proof).await? {
+        match self
+            .propose_repeatable(call, message.shard, body, proof)
+            .await?
+        {
             Outcome::AccountDeleted { kept_until } => Ok(kept_until),
             outcome => Err(unexpected_outcome(&outcome)),
         }

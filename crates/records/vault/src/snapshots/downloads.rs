@@ -13,7 +13,7 @@ use bailiwick_api::request::LogLookup;
 use bailiwick_api::snapshot::SaveSnapshot;
 use bailiwick_client::calls;
 use bailiwick_envelope::event::SNAPSHOT_CASE;
-use bailiwick_shard::{Feature, query};
+use bailiwick_shard::query;
 use bailiwick_types::{CommandKey, GroupId, Identity, Name, RejectionCode, ShardId};
 use tokio::time::{Instant, sleep};
 
@@ -48,12 +48,9 @@ impl Vault {
         asked: &SaveSnapshot,
     ) -> Result<(), Refusal> {
         let group = self.group(asked.shard)?;
-        let has_leaves = self
-            .versions
-            .all_vaults_support(Feature::LoggedLookups.version());
 
         let mut in_audit_log = false;
-        if let Some(shard) = asked.shard.filter(|_| has_leaves) {
+        if let Some(shard) = asked.shard {
             if asked.linearizable {
                 self.linearizable_view(shard).await?;
             }

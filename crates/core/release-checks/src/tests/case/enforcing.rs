@@ -111,19 +111,6 @@ fn a_window_from_receipt_holds_back_the_release() {
         };
         assert_eq!(judgement.notice(), terms);
 
-        // A vault of an earlier build gets the same decision without these terms.
-        let decision = |judgement: &Judgement| {
-            (
-                judgement.disposition(),
-                judgement.terms(),
-                judgement.quorum(),
-            )
-        };
-        let whole = decision(&judgement);
-        let readable = judgement.without_notice();
-        assert_eq!(readable.notice(), NoticeTerms::default());
-        assert_eq!(decision(&readable), whole);
-
         story.approve(&case);
         for person in clearing {
             story.log_statement(&case, person, Stated::EnforcingCleared);

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use bailiwick_api::erasure::{ErasurePage, ReadErasures};
+use bailiwick_api::erasure::ReadErasures;
 use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
@@ -103,12 +103,7 @@ impl Certificates {
                 shard: self.member.shard,
                 after,
             };
-            let page: Result<ErasurePage, LinkError> =
-                connection.link.call(calls::READ_ERASURES, &read).await;
-            let page = match page {
-                Err(LinkError::NotServed) => return Ok(own_erasures),
-                page => page?,
-            };
+            let page = connection.link.call(calls::READ_ERASURES, &read).await?;
 
             // Limit the pages. Otherwise a leader could send them endlessly, and the keys would
             // never be activated.

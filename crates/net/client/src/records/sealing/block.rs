@@ -11,24 +11,20 @@ use bailiwick_types::{Category, Timestamp};
 use super::PreparedRecord;
 use super::job::Job;
 use super::opening::{LaneState, Session};
-use crate::compat::BlockBytes;
+use crate::records::blocks::BlockBytes;
 use crate::records::unconfirmed::SentBlock;
 
 /// The bytes that stand for a record without a content tag.
 const NO_CONTENT_TAG: [u8; 4] = [0; 4];
 
 /// Returns the padding of a block's account ids, or `None` if its records get no details.
-pub(super) async fn account_padding(
-    state: &LaneState,
-    session: &Session,
-    jobs: &[Job],
-) -> Option<AccountPadding> {
+pub(super) async fn account_padding(state: &LaneState, jobs: &[Job]) -> Option<AccountPadding> {
     let needed = jobs
         .iter()
         .flat_map(|job| &job.records)
         .filter_map(|record| Some(AccountPadding::fitting(record.account.as_ref()?)))
         .max()?;
-    if !session.has_tokens || !state.tokens.should_add_details().await {
+    if !state.has_tokens() || !state.details.is_supported().await {
         return None;
     }
     let is_long = needed == AccountPadding::Long;
@@ -68,7 +64,6 @@ pub(super) fn seal(
         contents: NO_CONTENT_TAG.repeat(prepared.len()).into(),
         numbers: Vec::new(),
         ranks: all_or_none(prepared.iter().map(|record| record.rank), Rank::NONE),
-        has_tokens: block.has_tokens,
     };
     Ok(SentBlock::new(&block.manifest, bytes))
 }

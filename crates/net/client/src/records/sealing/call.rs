@@ -37,7 +37,7 @@ pub struct PreparedRecord {
     /// account's records, endings and deletions within a minute.
     pub rank: Rank,
     /// The pseudonym of the phone number or address (`bailiwick_threshold::Identifier`). It makes
-    /// the record searchable, if the trust file enables search and the group accepts search tokens.
+    /// the record searchable, if the trust file enables search.
     pub identifier: Option<SubjectPseudonym>,
     /// The account id of a searchable record. It is sealed in the record, so that an answer can
     /// name the account that a search found, and a login can be matched by its port.

@@ -17,9 +17,9 @@ use super::job::{Job, refuse};
 use super::opening::{FailedOpening, LaneState, OpenError, Session};
 use super::{Appended, Sealed, SealingError};
 use crate::cluster::SendError;
-use crate::compat::{BlockBytes, append_block};
 use crate::lock;
 use crate::records::append::AppendFailure;
+use crate::records::blocks::{BlockBytes, append_block};
 use crate::records::unconfirmed::SentBlock;
 
 /// How long an idle lane waits before it tries again to open a session.
@@ -106,7 +106,7 @@ impl Lane {
                 continue;
             }
 
-            let padding = account_padding(&self.state, &session, &jobs).await;
+            let padding = account_padding(&self.state, &jobs).await;
             let now = self.state.log_time.now();
             let is_small = count_records(&jobs) <= SEALED_IN_PLACE;
             let work = move || (seal(&mut session, &jobs, padding, now), session, jobs);
@@ -198,9 +198,6 @@ impl Lane {
             if is_frozen {
                 state.frozen.store(true, Ordering::Relaxed);
             }
-            if block.has_tokens && state.tokens.disable_if_unsupported(&error).await {
-                return Err(AppendFailure::Session(error.to_string()));
-            }
             if !is_frozen || first_answered_at.elapsed() >= FROZEN_PATIENCE {
                 return Err(AppendFailure::from_failure(error.into()));
             }
@@ -231,9 +228,7 @@ impl Lane {
             let sealer = &session.sealer;
             let nears_end = sealer.expires_at() <= now.plus(state.session_lifetime() / 4)
                 || sealer.next_block() >= SESSION_BLOCKS / 4 * 3;
-            if !state.is_live(session)
-                || session.has_tokens != state.tokens.should_add_tokens().await
-            {
+            if !state.is_live(session) {
                 self.current = None;
             } else if nears_end && self.ahead.is_none() {
                 self.ahead = Some(state.start_opening());

@@ -22,10 +22,10 @@ use crate::calls;
 use crate::certificates::{CertificatesError, LiveCertificate, current_certificate};
 use crate::cluster::{CallFailure, Cluster};
 use crate::lock;
+use crate::records::detail_support::DetailSupport;
 use crate::records::findings::Findings;
 use crate::records::high_water::TakenPeriod;
 use crate::records::log_time::LogTime;
-use crate::records::token_support::TokenSupport;
 use crate::records::unconfirmed::UnconfirmedBlocks;
 
 /// How long to wait for a session to be confirmed. The shard marks it as failed after 60 seconds.
@@ -130,7 +130,7 @@ pub(super) struct LaneState {
     /// The time in microseconds after which the sessions that were opened until then are no longer
     /// used.
     pub(super) renew_after: AtomicU64,
-    pub(super) tokens: TokenSupport,
+    pub(super) details: DetailSupport,
     /// Whether an account id has needed the long padding. From then on all ids get it, so that a
     /// record's length does not show whose id is long.
     pub(super) has_long_accounts: AtomicBool,
@@ -164,7 +164,7 @@ impl LaneState {
                 live: tokio::sync::Mutex::new(None),
                 live_id: Mutex::new(None),
                 renew_after: AtomicU64::new(0),
-                tokens: TokenSupport::new(cluster, shard, &identity.trust),
+                details: DetailSupport::new(cluster, shard),
                 has_long_accounts: AtomicBool::new(false),
                 ready: AtomicBool::new(false),
                 frozen: frozen.clone(),
@@ -175,6 +175,14 @@ impl LaneState {
                 taken_period: TakenPeriod::default(),
             })
         })
+    }
+
+    /// Returns whether records get search tokens, because the trust file enables a search.
+    pub(super) fn has_tokens(&self) -> bool {
+        self.identity
+            .trust
+            .jurisdiction(self.shard.jurisdiction)
+            .is_some_and(|trusted| !trusted.search.is_empty())
     }
 
     /// Returns the lifetime of a session. Vaults keep the sessions of lasting periods for decades,
@@ -291,7 +299,7 @@ impl LaneState {
             .filter(|_| !self.is_lasting)
             .map(|period| period.not_before);
         let lifetime = self.session_lifetime();
-        let has_tokens = self.tokens.should_add_tokens().await;
+        let has_tokens = self.has_tokens();
         let shard = self.shard;
         let identity = self.identity.clone();
         let now = self.log_time.now();

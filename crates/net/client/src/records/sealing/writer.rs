@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::gathering::{Delivery, Inbox, Pace};
 use super::lane::Lane;
 use super::opening::LaneState;
-use crate::compat::append_blocks;
+use crate::records::blocks::append_blocks;
 
 /// Starts a group's writer, with the state of its ordinary and its lasting lane. When the last
 /// inbox is dropped, the writer finishes the queued records and stops.

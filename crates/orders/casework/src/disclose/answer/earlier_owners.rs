@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_api::order::ReadOrder;
-use bailiwick_client::{CallFailure, Cluster, SendError, calls};
+use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::loss::MINUTE_LEAD;
 use bailiwick_types::{Minute, ShardId, Timestamp};
@@ -15,8 +15,7 @@ use crate::disclose::opened::DisclosedRecord;
 impl Answer {
     /// Gives each freshly opened record the latest deletion of its account id before it, under any
     /// pseudonym key. If the order has a period, a deletion before that period does not count. The
-    /// records must already have their own accounts' deletions. Vaults of an earlier release report
-    /// none.
+    /// records must already have their own accounts' deletions.
     ///
     /// # Errors
     /// [`CallFailure`] when the vaults do not answer.
@@ -35,13 +34,9 @@ impl Answer {
             shard,
             request: view.id,
         };
-        let deletions = match cluster
+        let deletions = cluster
             .send(shard, calls::READ_EARLIER_DELETIONS, &read)
-            .await
-        {
-            Err(SendError::TooOld(_)) => Vec::new(),
-            deletions => deletions?,
-        };
+            .await?;
 
         let mut by_account = BTreeMap::<String, Vec<Minute>>::new();
         for (subject, minute) in deletions {

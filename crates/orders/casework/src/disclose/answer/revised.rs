@@ -7,7 +7,7 @@ use bailiwick_answer::confirmations::separate;
 use bailiwick_answer::package::{AnswerRecord, MANIFEST};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_client::Cluster;
-use bailiwick_client::compat::try_log_answer;
+use bailiwick_client::recipient::log_answer;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::files::optional;
 use bailiwick_envelope::case::RequestView;
@@ -174,7 +174,7 @@ pub async fn current_package(
 
     let package = revision.make(view, certificate.as_ref())?;
     let jurisdiction = view.request.jurisdiction;
-    try_log_answer(cluster, jurisdiction, view.id, package.manifest())
+    log_answer(cluster, jurisdiction, view.id, package.manifest())
         .await
         .or_fail("could not log the answer")?;
     package.write_served(&folder)?;

@@ -31,7 +31,7 @@ pub(super) fn matched_records(error: &PageError) -> Option<u32> {
     let PageError::Refused { error, .. } = error else {
         return None;
     };
-    error.matched_records()
+    error.matched
 }
 
 /// Explains the refusal. `allowed` is the highest limit that the policy accepts.

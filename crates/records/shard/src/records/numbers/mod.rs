@@ -264,19 +264,6 @@ pub(crate) fn number_records_as_of(
     Ok(History::read_as_of(store, periods, subject, Minute(u32::MAX), arrived)?.number_records())
 }
 
-/// Returns whether a subject confirmed a phone number in `minute` that has not been ended by the
-/// end of that minute.
-pub(crate) fn is_confirmed_and_kept(
-    store: &dyn ReadStore,
-    periods: &[NumberPeriod],
-    subject: &SubjectPseudonym,
-    minute: Minute,
-) -> Result<bool, StoreError> {
-    let history = History::read(store, periods, subject, minute)?;
-    let next = Minute(minute.0.saturating_add(1));
-    Ok(history.carried(next) == Some(minute))
-}
-
 /// Returns whether a subject has a phone record or a backend's ending that no erasure covers.
 pub(crate) fn has_numbers(
     store: &dyn ReadStore,

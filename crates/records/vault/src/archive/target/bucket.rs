@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
-use bailiwick_client::web::Web;
+use bailiwick_client::web::{Web, WebError};
 use bailiwick_service::config::BucketSection;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
@@ -113,7 +113,7 @@ impl Bucket {
         let credentials = self.read_credentials().await?;
         let path = self.signed_path(&self.signer.get_object(Some(&credentials), name))?;
         let answer = match self.web.get(&path, OBJECT_BYTES).await {
-            Err(error) if error.is_too_large() => return Ok(None),
+            Err(WebError::TooLarge(_)) => return Ok(None),
             answer => answer?,
         };
         match answer {

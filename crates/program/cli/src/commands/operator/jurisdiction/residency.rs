@@ -3,7 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use bailiwick_client::SendError;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::authorisation::Action;
@@ -28,7 +27,7 @@ pub(super) const TWO_OPERATORS: &str = "two operators must run this command with
 
 impl Admin<'_> {
     /// Returns the rules that a jurisdiction's home group keeps. Returns `None` if the directory
-    /// alone decides, because the jurisdiction has no keys or some vault is too old.
+    /// alone decides, because the jurisdiction has no keys.
     pub(super) async fn kept_rules(
         &self,
         what: &str,
@@ -39,10 +38,11 @@ impl Admin<'_> {
         if view.group_of(home).is_none_or(|group| !group.begun) {
             return Ok(None);
         }
-        let status = match self.cluster.send(home, READ_RESIDENCY, &home).await {
-            Err(SendError::TooOld(_)) => return Ok(None),
-            status => status.or_fail(what)?,
-        };
+        let status = self
+            .cluster
+            .send(home, READ_RESIDENCY, &home)
+            .await
+            .or_fail(what)?;
         // A group that has not adopted its rules yet is about to take those of the directory.
         let listed = || Residency::new(entry.allowed_regions.clone(), entry.replicas, false);
         let rules = status.row.map_or_else(listed, |row| row.rules);

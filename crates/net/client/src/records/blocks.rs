@@ -1,22 +1,14 @@
-//! An edge's calls, with their fallbacks. Vaults of earlier releases take one block in a call, by
-//! one of five operations, of which each later one accepts more.
-
-use std::time::Duration;
+//! Sends an edge's sealed blocks to their group, in as few calls as possible.
 
 use bailiwick_api::blocks::{AppendBlocks, TaggedBlock};
-use bailiwick_api::numbers::{AppendNumbers, AppendRanked};
-use bailiwick_api::session::{AppendBlock, AppendRecords, ReadRetention, RecordsStored};
+use bailiwick_api::session::RecordsStored;
 use bailiwick_envelope::numbers::NumberTag;
-use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::rank::Rank;
 use bailiwick_types::limits::{ENTRY_BLOCKS, MESSAGE_BYTES};
-use bailiwick_types::{Name, RejectionCode, ShardId};
+use bailiwick_types::{Name, ShardId};
 use bytes::Bytes;
 use futures::future::join_all;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 
-use crate::calls::{self, Call};
 use crate::cluster::{CallFailure, Cluster, SendError};
 
 /// The maximum total size of the blocks in one call. It leaves room for the Raft entry's framing.
@@ -38,9 +30,6 @@ pub(crate) struct BlockBytes {
     /// The ranks by which vaults order an account's events within a minute. Empty if the records
     /// have none.
     pub(crate) ranks: Vec<Rank>,
-    /// Whether any record has a search token, the keyed hash by which a search finds it. Older
-    /// append operations do not accept such records.
-    pub(crate) has_tokens: bool,
 }
 
 impl BlockBytes {
@@ -57,7 +46,7 @@ impl BlockBytes {
 }
 
 /// Sends blocks of different sessions to their shard's leader, and returns one result for each.
-/// They become one Raft entry, unless they are too large for that or a vault is too old.
+/// They become one Raft entry, unless they are too large for that.
 pub(crate) async fn append_blocks(
     cluster: &Cluster,
     shard: ShardId,
@@ -101,92 +90,7 @@ async fn append_list(cluster: &Cluster, shard: ShardId, list: &[BlockBytes]) -> 
                 Err(refusal) => Err(SendError::Failed(CallFailure::Refused(refusal))),
             })
             .collect(),
-        Err(SendError::TooOld(_)) => {
-            join_all(list.iter().map(|block| append_alone(cluster, shard, block))).await
-        }
         Err(error) => vec![Err(error); list.len()],
-    }
-}
-
-/// Sends a block to vaults of an earlier release, with its tags and ranks if they support them.
-async fn append_alone(cluster: &Cluster, shard: ShardId, block: &BlockBytes) -> AppendResult {
-    let tagged = || AppendNumbers {
-        shard,
-        block: block.wire.clone(),
-        contents: block.contents.clone(),
-        numbers: block.numbers.clone(),
-    };
-    if !block.ranks.is_empty() {
-        let message = AppendRanked::new(tagged(), block.ranks.clone());
-        match send(cluster, shard, calls::APPEND_RANKED, &message).await {
-            Err(SendError::TooOld(_)) => {}
-            result => return result,
-        }
-    }
-
-    if !block.numbers.is_empty() {
-        match send(cluster, shard, calls::APPEND_NUMBERS, &tagged()).await {
-            Err(SendError::TooOld(_)) => {}
-            result => return result,
-        }
-    }
-
-    let message = AppendRecords {
-        shard,
-        block: block.wire.clone(),
-        contents: block.contents.clone(),
-    };
-    if block.has_tokens {
-        return send(cluster, shard, calls::APPEND_SEARCHABLE, &message).await;
-    }
-
-    match send(cluster, shard, calls::APPEND_RECORDS, &message).await {
-        Err(SendError::TooOld(_)) => {}
-        result => return result,
-    }
-
-    let message = AppendBlock {
-        shard,
-        block: message.block,
-    };
-    let (vault, stored) = send(cluster, shard, calls::APPEND_BLOCK, &message).await?;
-    let stored = RecordsStored {
-        duplicates: stored.duplicates,
-        conflicts: Vec::new(),
-    };
-    Ok((vault, stored))
-}
-
-async fn send<Request: Serialize, Reply: DeserializeOwned>(
-    cluster: &Cluster,
-    shard: ShardId,
-    call: Call<Request, Reply>,
-    message: &Request,
-) -> Result<(Name, Reply), SendError> {
-    cluster
-        .ask_with_name(shard, call, message, Duration::ZERO)
-        .await
-        .map_err(|failure| SendError::new(call, failure))
-}
-
-/// Returns whether a block was refused because some vault is too old for its content.
-pub(crate) fn is_unsupported(error: &SendError) -> bool {
-    matches!(error, SendError::TooOld(_))
-        || error.rejection_code() == Some(&RejectionCode::UpgradeFirst)
-}
-
-/// Reads how long a jurisdiction keeps records. If a vault is too old to say, returns `last_known`.
-pub(crate) async fn read_retention(
-    cluster: &Cluster,
-    shard: ShardId,
-    last_known: Option<RetentionTerms>,
-) -> Result<Option<RetentionTerms>, CallFailure> {
-    match cluster
-        .send(shard, calls::READ_RETENTION, &ReadRetention { shard })
-        .await
-    {
-        Err(SendError::TooOld(_)) => Ok(last_known),
-        terms => Ok(terms?),
     }
 }
 
@@ -202,7 +106,6 @@ mod tests {
                 contents: Bytes::new(),
                 numbers: Vec::new(),
                 ranks: Vec::new(),
-                has_tokens: false,
             };
             let blocks: Vec<BlockBytes> = sizes.iter().map(block).collect();
             lists(&blocks).map(<[BlockBytes]>::len).collect()
