@@ -99,6 +99,10 @@ pub struct Searched {
     /// Whether an order's best fit is too weak to single out even one subject.
     #[serde(skip)]
     is_contested: bool,
+    /// The subjects who fit an order only weakly, if the search may have missed a better fit. No
+    /// request can be about them, but a hold keeps their records.
+    #[serde(skip)]
+    barred: BTreeSet<SubjectPseudonym>,
     /// Whether several people had the number one after another in an order's period.
     #[serde(skip)]
     is_successive: bool,
@@ -246,6 +250,7 @@ impl Searched {
             rivals: Vec::new(),
             is_settled: false,
             is_contested: false,
+            barred: BTreeSet::new(),
             is_successive: false,
             comparison: Comparison::default(),
         }

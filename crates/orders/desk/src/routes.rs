@@ -130,7 +130,8 @@ fn whole_orders() -> Routes {
             "enterOrder",
             "Enter all requests of an arrival's order. The desk finishes an interrupted entry by itself, and makes no request twice.",
             entry_plan::enter,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/arrivals/{arrival}/takeover",
             "takeOverEntry",
@@ -172,7 +173,8 @@ fn whole_orders() -> Routes {
             "noteSearch",
             "Keep whom one of an order's searches has found, for the letter that answers the order.",
             order_case::note_search,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/arrivals/{arrival}/missing",
             "settleMissingParts",
@@ -372,25 +374,29 @@ fn entering() -> Routes {
             "readFound",
             "Say whom an order's phone numbers and IP addresses mean, by what searches have found. Nothing is kept.",
             found::read_people,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/found/{jurisdiction}/holds",
             "holdFound",
             "Ask for the records of accounts, and of the people whom searches have found, to be kept from deletion.",
             holds::place_found,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/found/{jurisdiction}/requests",
             "enterFound",
             "Enter a request about whoever was found by an order's phone numbers and IP addresses.",
             found::enter,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/found/{jurisdiction}/preparations",
             "prepareFound",
             "Check such a request without entering it, or announce it with `only=announce`.",
             found::prepare,
-        ),
+        )
+        .with_body_bytes(ARRIVAL_BODY_BYTES),
         post(
             "/v1/preparations/{jurisdiction}",
             "prepareRequest",

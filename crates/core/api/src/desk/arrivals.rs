@@ -10,7 +10,8 @@ use crate::moment::Moment;
 use crate::schema::shapes;
 
 /// The maximum size of an HTTP body between a console and its service. It allows for one order's
-/// files in base64, and for the surrounding JSON.
+/// files in base64, and for the surrounding JSON. It also applies to calls with a search's results,
+/// which take about 3 KB for each login.
 pub const ARRIVAL_BODY_BYTES: usize = ORIGINALS_BYTES / 3 * 4 + (1 << 20);
 
 shapes! {

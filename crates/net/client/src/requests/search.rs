@@ -26,9 +26,11 @@ use crate::recipient::{ByPeriod, DiscloseError, Recipient, ReleaseMaterial, ackn
 /// one phone number or address in one session. A reply has at most 256 records, and few tokens
 /// match more than two.
 const TOKENS_PER_CALL: usize = 128;
-/// The number of records of one number or address in one session after which no further page is
-/// read. Each takes about 3 KB in the file of results.
-const RECORDS_PER_TOKEN: u32 = 1024;
+/// The most records that a vault reads for one token. It keeps a lying vault from sending pages for
+/// ever.
+const RECORDS_PER_TOKEN: u32 = 65_536;
+/// How often a list is read again because it has changed between two pages.
+const RESTARTS: u32 = 3;
 
 /// A record that contains a phone number or IP address that was searched for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,8 +50,8 @@ pub struct SearchResult {
     pub findings: Vec<Finding>,
     /// Whether every selected session could be searched.
     pub is_whole: bool,
-    /// Whether one session had more records of a number or address than a search reads. If so, some
-    /// subjects or ports may be missing from the result.
+    /// Whether one session had more records of a number or address than a vault can list, or they
+    /// kept changing. If so, some subjects or ports may be missing from the result.
     pub has_more: bool,
 }
 
@@ -106,8 +108,8 @@ impl Recipient {
     }
 
     /// Reads the records that match the search tokens in one group, which has the selection's
-    /// entries with these `indices`. Also returns whether a single token matches more records than
-    /// a search reads. If the reply for several tokens is truncated, they are split into two
+    /// entries with these `indices`. Also returns whether some of a token's records could not be
+    /// read. If the reply for several tokens is truncated, they are split into two
     /// smaller calls.
     async fn find_matching_records(
         &self,
@@ -125,39 +127,36 @@ impl Recipient {
 
         let mut records = Vec::new();
         let mut has_more = false;
-        let mut places = BTreeSet::new();
         let parts = tokens.chunks(TOKENS_PER_CALL).rev();
-        let mut waiting: Vec<(_, u32)> = parts.map(|part| (part, 0)).collect();
-        while let Some((part, skip)) = waiting.pop() {
+        let mut waiting: Vec<_> = parts.map(|part| (part, Pages::default())).collect();
+        while let Some((part, mut pages)) = waiting.pop() {
             let find = FindRecords {
                 shard,
                 request,
                 tokens: part.to_vec(),
             };
-            let page = FindRecordPage::new(find, skip);
+            let page = FindRecordPage::new(find, pages.skip);
             let found = self
                 .cluster
                 .ask_shard(shard, calls::FIND_RECORD_PAGE, &page)
                 .await?;
             if found.more && part.len() > 1 {
                 let (first, second) = part.split_at(part.len() / 2);
-                waiting.extend([(second, 0), (first, 0)]);
+                waiting.extend([(second, Pages::default()), (first, Pages::default())]);
                 continue;
             }
 
-            // A message has room for only a few thousand records.
-            let read = skip + found.records.len() as u32;
-            if found.more && skip < read && read < RECORDS_PER_TOKEN {
-                waiting.push((part, read));
-            } else {
-                has_more |= found.more;
-            }
-
-            // A record that is stored between two pages makes the second repeat part of the first.
-            records.extend(found.records.into_iter().filter(|record| {
+            let place = |record: &RecordOfToken| {
                 let label = &record.label;
-                places.insert((record.index, label.sid, label.block, label.index))
-            }));
+                (record.index, label.sid, label.block, label.index)
+            };
+            let (new, progress) = pages.add(found.records, found.more, place);
+            records.extend(new);
+            match progress {
+                Progress::Unfinished => waiting.push((part, pages)),
+                Progress::Incomplete => has_more = true,
+                Progress::Complete => {}
+            }
         }
 
         for record in &mut records {
@@ -165,6 +164,71 @@ impl Recipient {
         }
 
         Ok((records, has_more))
+    }
+}
+
+/// The pages that have been read of one list of matches.
+///
+/// A vault makes the list anew for each page, so a deletion moves later records forward. Each page
+/// therefore begins with the last record of the one before. If it begins with an unknown record
+/// instead, some may have been skipped, and the list is read again.
+struct Pages<Place> {
+    /// The number of records to leave out of the next page.
+    skip: u32,
+    seen: BTreeSet<Place>,
+    restarts: u32,
+}
+
+/// How far a list of matches has been read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Progress {
+    /// Another page must be read.
+    Unfinished,
+    Complete,
+    /// Some records cannot be read.
+    Incomplete,
+}
+
+impl<Place> Default for Pages<Place> {
+    fn default() -> Self {
+        Self {
+            skip: 0,
+            seen: BTreeSet::new(),
+            restarts: 0,
+        }
+    }
+}
+
+impl<Place: Ord> Pages<Place> {
+    /// Takes the page that starts at `self.skip`, and returns its new records. `more` is whether
+    /// the vault has left any out, and `place` identifies a record.
+    fn add<Record>(
+        &mut self,
+        mut page: Vec<Record>,
+        more: bool,
+        place: impl Fn(&Record) -> Place,
+    ) -> (Vec<Record>, Progress) {
+        let is_known = |record: &Record| self.seen.contains(&place(record));
+        if self.skip > 0 && !page.first().is_some_and(is_known) {
+            if self.restarts == RESTARTS {
+                return (Vec::new(), Progress::Incomplete);
+            }
+            self.restarts += 1;
+            self.skip = 0;
+            return (Vec::new(), Progress::Unfinished);
+        }
+
+        let read = self.skip + page.len() as u32;
+        let progress = if !more {
+            Progress::Complete
+        } else if page.len() > 1 && read < RECORDS_PER_TOKEN {
+            self.skip = read - 1;
+            Progress::Unfinished
+        } else {
+            Progress::Incomplete
+        };
+        page.retain(|record| self.seen.insert(place(record)));
+        (page, progress)
     }
 }
 
@@ -254,4 +318,78 @@ fn finding(
             values: found.values.clone(),
         },
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PAGE: usize = 256;
+
+    /// Reads a list that `change` may alter before each page, given the page's number. With
+    /// `is_cut`, the vault always says that it has left records out.
+    fn read(
+        mut list: Vec<u32>,
+        is_cut: bool,
+        mut change: impl FnMut(usize, &mut Vec<u32>),
+    ) -> (Vec<u32>, Progress) {
+        let mut pages = Pages::default();
+        let mut records = Vec::new();
+        let mut progress = Progress::Unfinished;
+        let mut number = 0;
+        while progress == Progress::Unfinished {
+            change(number, &mut list);
+            number += 1;
+            let rest = list.get(pages.skip as usize..).unwrap_or_default();
+            let page = rest[..rest.len().min(PAGE)].to_vec();
+            let new;
+            (new, progress) = pages.add(page, is_cut || rest.len() > PAGE, |record| *record);
+            records.extend(new);
+        }
+        (records, progress)
+    }
+
+    #[test]
+    fn every_match_is_read_once() {
+        for count in [0, 1, 256, 257, 511, 512, 4000, RECORDS_PER_TOKEN - 1] {
+            let list = Vec::from_iter(0..count);
+            let read = read(list.clone(), false, |_, _| ());
+            assert!(read == (list, Progress::Complete), "{count} records");
+        }
+    }
+
+    #[test]
+    fn a_change_between_two_pages_hides_no_other_match() {
+        let changes: [fn(&mut Vec<u32>); 4] = [
+            |list| list.retain(|record| *record != 5),
+            |list| list.retain(|record| *record >= 10),
+            |list| list.retain(|record| *record >= 500),
+            |list| list.insert(0, 0),
+        ];
+        for (case, change) in changes.into_iter().enumerate() {
+            let list = Vec::from_iter(1..600);
+            let (mut records, progress) = read(list.clone(), false, |page, list| {
+                if page == 2 {
+                    change(list);
+                }
+            });
+            records.sort_unstable();
+            assert_eq!((records, progress), (list, Progress::Complete), "{case}");
+        }
+    }
+
+    #[test]
+    fn a_list_that_cannot_be_read_to_its_end_is_incomplete() {
+        let list = Vec::from_iter(0..4000);
+        let cut = read(list.clone(), true, |_, _| ());
+        assert_eq!(cut, (list.clone(), Progress::Incomplete));
+
+        let shrinking = read(list, false, |_, list| {
+            list.remove(0);
+        });
+        assert_eq!(shrinking.1, Progress::Incomplete);
+
+        let endless = read(Vec::from_iter(0..2 * RECORDS_PER_TOKEN), false, |_, _| ());
+        assert_eq!(endless.1, Progress::Incomplete);
+    }
 }

@@ -467,6 +467,9 @@ impl TargetInOrder<'_> {
             0 if has_gap || !report.is_whole => Outcome::SearchIncomplete { part },
             _ if matches.is_outranked => return None,
             _ if matches.is_shared => Outcome::Shared,
+            _ if matches.unfitting_users > 0 && !report.is_whole => {
+                Outcome::SearchIncomplete { part }
+            }
             _ if matches.unfitting_users > 0 => Outcome::NoneFits(matches.unfitting_users),
             0 if matches.other_ports > 0 => Outcome::OtherPorts(matches.other_ports),
             0 => Outcome::NotHeld { part },

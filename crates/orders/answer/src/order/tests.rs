@@ -600,6 +600,23 @@ fn a_search_that_singles_nobody_out_is_not_attributed() {
 }
 
 #[test]
+fn an_incomplete_search_does_not_say_that_no_account_fits() {
+    let mut part = search([0, 1], false, false);
+    let Status::Searched(report) = &mut part.status else {
+        panic!("not a search");
+    };
+    let weak = Matches {
+        accounts: 1,
+        unfitting_users: 1,
+        is_ambiguous: true,
+        ..Matches::default()
+    };
+    report.matches.insert(3, weak);
+    let incomplete = Outcome::SearchIncomplete { part: 0 };
+    assert_eq!(outcomes(&outline(vec![part]), &[])[3], [incomplete].into());
+}
+
+#[test]
 fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
     let at = |time| Timestamp::parse_rfc3339(&format!("2026-12-12T{time}:00Z")).unwrap();
     for is_complete in [true, false] {

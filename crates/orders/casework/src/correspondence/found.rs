@@ -80,6 +80,13 @@ pub fn not_entered(path: &Path, error: FoundError) -> Failure {
             "tell the authority that others used the address: `bailiwick request letter SEARCH \
              --order ORDER --code data_not_held --found FOUND`",
         ),
+        FoundError::Incomplete => Failure::refused(
+            what,
+            error.to_string(),
+            "ask the recipient to run `bailiwick disclose search` again. If the result stays \
+             incomplete, tell the authority with `bailiwick request letter SEARCH --order ORDER \
+             --whole-order --found FOUND --out LETTER.pdf`",
+        ),
         FoundError::Outranked => Failure::refused(
             what,
             error.to_string(),

@@ -92,16 +92,24 @@ impl Searched {
             .iter()
             .chain(&self.comparison.people)
             .any(is_chosen);
+        let is_barred = |person: &FoundPerson| self.barred.contains(&person.subject);
         if is_open && !has_chosen && !has_chosen_other {
+            if self.people.iter().all(is_barred) {
+                return Err(FoundError::Incomplete);
+            }
             return Err(FoundError::Choice(Box::new(self)));
         }
 
-        Ok(self
+        let people: Vec<FoundPerson> = self
             .people
             .into_iter()
             .filter(|person| is_chosen(person) || !(is_open || has_chosen))
             .chain(self.rivals.into_iter().filter(is_chosen))
-            .collect())
+            .collect();
+        if people.iter().any(is_barred) {
+            return Err(FoundError::Incomplete);
+        }
+        Ok(people)
     }
 }
 

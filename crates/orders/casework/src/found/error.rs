@@ -35,6 +35,9 @@ pub enum FoundError {
         "nobody fits: the logins from the order's address are later than its time, or have other ports"
     )]
     OtherTimes,
+    /// The search may have missed a login that fits better than a weak one.
+    #[error("the search is incomplete, and a login that fits only weakly may be a stranger's")]
+    Incomplete,
     /// The order matches more subjects than one request may cover.
     #[error("the order means {0} people, and a request can be about {FOUND_RECORDS}")]
     TooMany(usize),
@@ -54,6 +57,7 @@ impl From<FoundError> for Problem {
             FoundError::Version => ("found", "version"),
             FoundError::OtherOrder => ("found", "other_order"),
             FoundError::OtherPorts => ("found", "other_ports"),
+            FoundError::Incomplete => ("found", "incomplete"),
             FoundError::Outranked => ("found", "outranked"),
             FoundError::OtherTimes => ("found", "other_times"),
             FoundError::Choice(_) | FoundError::SeveralTargets(..) | FoundError::UnknownTarget => {

@@ -2,7 +2,8 @@
 //! is opened (docs/explanation/cryptography.md section 14).
 //!
 //! For each use of an address, the accounts with the best [`Fit`] count. A login that was stored
-//! after the order, or may be forged, counts only if no other fits.
+//! after the order, or may be forged, counts only if no other fits. An incomplete search may have
+//! missed the true user, so a weak fit then names nobody.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -225,7 +226,8 @@ impl Searched {
     }
 
     /// Keeps only the people whom the order can mean by `address`, and notes their rivals.
-    pub(super) fn match_logins(&mut self, order: &Order, address: IpAddr) {
+    /// `is_whole` is whether the search has read all its matches.
+    pub(super) fn match_logins(&mut self, order: &Order, address: IpAddr, is_whole: bool) {
         let issued_at = order.issued_at;
         let uses = order.scope.uses(address);
         let best_fits: Vec<BestFit> = uses
@@ -253,6 +255,11 @@ impl Searched {
             // question.
             let in_question = self.subjects(|person| person.fit(used) != Fit::OtherPort);
             self.is_contested |= *fit == Fit::Possible && in_question.len() > 1;
+            if *fit == Fit::Possible && !is_whole {
+                self.is_contested = true;
+                let weak = self.subjects(|person| person.fit(used) == Fit::Possible);
+                self.barred.extend(weak.union(&fitting));
+            }
             self.is_settled &= fitting.len() == 1;
             meant.extend(fitting);
             rivals.extend(self.subjects(|person| {
@@ -337,13 +344,17 @@ mod tests {
 
     /// Matches the logins of accounts 1, 2 and so on, which have one each.
     fn matched(uses: &[Connection], logins: &[Login]) -> Searched {
+        matched_in(uses, logins, true)
+    }
+
+    fn matched_in(uses: &[Connection], logins: &[Login], is_whole: bool) -> Searched {
         let mut order = order();
         order.scope.connections = uses.to_vec();
         let mut result = searched(&Vec::from_iter(1..=logins.len() as u8));
         for (person, login) in result.people.iter_mut().zip(logins) {
             person.logins.push(login.clone());
         }
-        result.match_logins(&order, address());
+        result.match_logins(&order, address(), is_whole);
         result
     }
 
@@ -365,7 +376,7 @@ mod tests {
         order.scope.connections = vec![used(PORT)];
         let mut result = searched(&[1]);
         result.people[0].logins = vec![login(PORT, 0), late(login(PORT, 0))];
-        result.match_logins(&order, address());
+        result.match_logins(&order, address(), true);
         assert_eq!((numbers(&result.people), result.users.len()), (vec![1], 1));
         assert!(result.rivals.is_empty() && !result.needs_choice());
         let at = Timestamp::from_seconds(AT.into());
@@ -465,5 +476,40 @@ mod tests {
             let weak = [login(None, -600), planted];
             assert_eq!(outcome(&[used(PORT)], &weak), (vec![1], false));
         }
+    }
+
+    #[test]
+    fn an_incomplete_search_accepts_no_weak_fit() {
+        let opened = |uses: &[Connection], logins: &[Login], chosen: &[&str]| {
+            let chosen: Vec<String> = chosen.iter().copied().map(str::to_owned).collect();
+            let people = matched_in(uses, logins, false).choose_people(&chosen);
+            people.map(|people| numbers(&people))
+        };
+        let one = [used(PORT)];
+        for strong in [login(PORT, 0), login(PORT, -40)] {
+            assert_eq!(
+                opened(&one, &[strong, login(PORT, -2400)], &[]),
+                Ok(vec![1])
+            );
+        }
+
+        for weak in [login(PORT, -2400), login(None, 0)] {
+            let logins = [weak];
+            assert_eq!(outcome(&one, &logins), (vec![1], true));
+            assert_eq!(opened(&one, &logins, &[]), Err(FoundError::Incomplete));
+            let chosen = opened(&one, &logins, &["01010101"]);
+            assert_eq!(chosen, Err(FoundError::Incomplete));
+
+            // A hold is about all of `people`.
+            assert_eq!(numbers(&matched_in(&one, &logins, false).people), [1]);
+        }
+
+        let two = [used(PORT), used(OTHER)];
+        let logins = [login(PORT, 0), login(OTHER, -2400)];
+        let unchosen = opened(&two, &logins, &[]);
+        assert!(matches!(unchosen, Err(FoundError::Choice(_))));
+        assert_eq!(opened(&two, &logins, &["01010101"]), Ok(vec![1]));
+        let weak = opened(&two, &logins, &["02020202"]);
+        assert_eq!(weak, Err(FoundError::Incomplete));
     }
 }

@@ -129,7 +129,7 @@ impl FoundFile {
         searched
             .people
             .retain_mut(|person| person.keep_logins_within(window));
-        searched.match_logins(order, address);
+        searched.match_logins(order, address, self.is_whole());
         searched
     }
 

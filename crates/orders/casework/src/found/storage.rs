@@ -1,6 +1,8 @@
 //! Notes when the records that a search found were stored, so that a record from after the order or
 //! from a theft never displaces another (docs/explanation/cryptography.md section 14).
 
+use std::collections::BTreeMap;
+
 use bailiwick_client::numbers::NumberSpans;
 use bailiwick_client::search::SearchResult;
 use bailiwick_envelope::search::FoundRecord;
@@ -45,14 +47,17 @@ impl FoundFile {
     /// Adds when each person had the number, so that an order finds the holder during its window.
     #[must_use]
     pub fn with_spans(mut self, result: &SearchResult, spans: &NumberSpans) -> Self {
+        let grouped = group_records(result);
         for searched in self
             .searched
             .iter_mut()
             .filter(|entry| entry.kind == Category::Phone)
         {
             for person in &mut searched.people {
-                person.confirmations = records_of(result, searched.identifier, person.subject)
+                person.confirmations = grouped
+                    .get(&(searched.identifier, person.subject))
                     .into_iter()
+                    .flatten()
                     .map(|record| Confirmation {
                         at: record.label.minute.0,
                         until: spans
@@ -73,9 +78,11 @@ impl FoundFile {
     /// is compared with those of other jurisdictions.
     #[must_use]
     pub fn with_storage(mut self, result: &SearchResult, thefts: &[DeclaredTheft]) -> Self {
+        let grouped = group_records(result);
         for searched in &mut self.searched {
             for person in &mut searched.people {
-                let mut records = records_of(result, searched.identifier, person.subject);
+                let records = grouped.get(&(searched.identifier, person.subject));
+                let mut records = records.cloned().unwrap_or_default();
                 for (confirmation, record) in person.confirmations.iter_mut().zip(&records) {
                     confirmation.stored = Storage::of_record(record, thefts);
                 }
@@ -89,17 +96,14 @@ impl FoundFile {
     }
 }
 
-/// Returns one subject's records of one number or address, in the sequence of the result.
-fn records_of(
-    result: &SearchResult,
-    identifier: SubjectPseudonym,
-    subject: SubjectPseudonym,
-) -> Vec<&FoundRecord> {
-    result
-        .findings
-        .iter()
-        .filter(|finding| finding.identifier == identifier)
-        .map(|finding| &finding.record)
-        .filter(|record| record.label.subject == subject)
-        .collect()
+/// The records of each number or address and subject, in the sequence of the result.
+type Records<'a> = BTreeMap<(SubjectPseudonym, SubjectPseudonym), Vec<&'a FoundRecord>>;
+
+fn group_records(result: &SearchResult) -> Records<'_> {
+    let mut records = Records::new();
+    for finding in &result.findings {
+        let person = (finding.identifier, finding.record.label.subject);
+        records.entry(person).or_default().push(&finding.record);
+    }
+    records
 }

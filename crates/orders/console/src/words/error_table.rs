@@ -45,6 +45,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("unexplained", "note") => crate::texts::case_mail::UNEXPLAINED,
         ("message_in_use", _) => crate::texts::case_mail::IN_USE,
         ("order_changed", "found") => crate::texts::found::NEW_SEARCH,
+        ("incomplete", "found") => crate::texts::search::HAS_MORE,
         ("order_changed", _) => crate::texts::case_mail::ORDER_CHANGED,
         ("restored", _) => CODE_RESTORED,
         ("secret", "notice") => CODE_SECRET_NOTICE,

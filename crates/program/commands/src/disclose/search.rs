@@ -159,7 +159,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
 
     if result.has_more {
         terminal::note(
-            "more people may have used it: there are more records than the vaults show of one address at one time",
+            "more people may have used it: the vaults could not list all its records of one session",
         );
     }
 
