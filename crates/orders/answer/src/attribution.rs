@@ -132,6 +132,11 @@ pub fn none_fits(language: Language, address: IpAddr, accounts: usize) -> String
     format!("{label} {address}. {text}")
 }
 
+/// Returns the paragraph for a search that has not read all its matches.
+pub fn partial_search(language: Language) -> String {
+    language.of(crate::texts::order::PARTIAL_SEARCH).to_owned()
+}
+
 impl AddressUse {
     /// Returns whether a login has this port, and this time if there is one.
     pub(crate) fn is_matched_by(self, login: &AnswerRecord) -> bool {
@@ -288,6 +293,11 @@ impl AddressSearch {
         let label = language.of(text::LOGIN_WITH_ANOTHER_PORT);
         for login in self.other_logins.iter().take(LOGINS_LISTED) {
             document.facts(&[(label, login.describe(language))]);
+        }
+        let unlisted = self.other_logins.len().saturating_sub(LOGINS_LISTED);
+        if unlisted > 0 {
+            let label = language.of(text::FURTHER_LOGINS_WITH_OTHER_PORTS);
+            document.facts(&[(label, unlisted.to_string())]);
         }
 
         let examined = self.accounts.len() + ruled_out;

@@ -9,7 +9,7 @@ mod draft;
 mod tests;
 mod writer;
 
-use bailiwick_answer::attribution::{nobody_named, none_fits};
+use bailiwick_answer::attribution::{nobody_named, none_fits, partial_search};
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
@@ -54,6 +54,8 @@ pub struct LetterRequest {
     pub other_users: Vec<(std::net::IpAddr, usize)>,
     /// The addresses that were used only after the order's time, each with the number of its users.
     pub later_users: Vec<(std::net::IpAddr, usize)>,
+    /// Whether a search has not read all its matches.
+    pub is_search_partial: bool,
 }
 
 /// A finished letter or form.
@@ -157,6 +159,7 @@ pub fn content<'a>(
                 .iter()
                 .map(|(address, accounts)| none_fits(language, *address, *accounts)),
         )
+        .chain(request.is_search_partial.then(|| partial_search(language)))
         .collect();
 
     let mut form = None;

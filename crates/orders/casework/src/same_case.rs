@@ -44,8 +44,12 @@ pub async fn others_of_case(
         let name = request.reference.clone();
         let find = FindNamed { shard, name };
         let mut list = cluster.send(shard, calls::FIND_NAMED, &find).await?;
-        list.requests.retain(is_other);
-        return Ok(list);
+
+        // A vault finds only the latest 16 by their reference.
+        if !list.more {
+            list.requests.retain(is_other);
+            return Ok(list);
+        }
     }
 
     let read_page = |after| async move {

@@ -12,7 +12,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bailiwick_answer::attribution::{nobody_named, none_fits};
+use bailiwick_answer::attribution::{nobody_named, none_fits, partial_search};
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::link_doubts::LinkDoubts;
 use bailiwick_answer::order::{
@@ -148,8 +148,12 @@ impl SearchSummary {
     }
 
     /// Returns a paragraph for each address that was used only with other ports or at other times
-    /// than the order names.
+    /// than the order names. An incomplete search cannot tell that, and says so instead.
     pub fn other_users(&self, language: Language) -> Vec<String> {
+        if !self.is_whole {
+            return vec![partial_search(language)];
+        }
+
         let describe = |(address, (people, matches)): (&String, &(Vec<_>, Matches))| {
             if matches.is_outranked || matches.is_shared {
                 return None;

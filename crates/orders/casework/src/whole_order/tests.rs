@@ -645,3 +645,27 @@ fn only_a_complete_search_says_whom_a_number_means() {
     summary.is_whole = false;
     assert_eq!(summary.people_of("+491713920077"), None);
 }
+
+#[test]
+fn the_letter_of_an_incomplete_search_does_not_rule_its_users_out() {
+    let unfitting = Matches {
+        unfitting_users: 3,
+        ..Matches::default()
+    };
+    for (is_whole, expected) in [
+        (true, "Our records do not show"),
+        (false, "we may have missed an account"),
+    ] {
+        let summary = SearchSummary {
+            request: RequestId([1; 32]),
+            is_whole,
+            people: [("203.0.113.7".to_owned(), (Vec::new(), unfitting))].into(),
+            origins: BTreeMap::new(),
+        };
+        let said = summary.other_users(Language::English);
+        assert!(
+            matches!(&said[..], [only] if only.contains(expected)),
+            "{said:?}"
+        );
+    }
+}

@@ -146,6 +146,7 @@ attribution-port = Port
 attribution-the-whole-minute = die ganze Minute
 attribution-search-looked-address-period = Mehrere Personen können eine Adresse zugleich benutzen, auch mehr, als unsere Suche gefunden hat.
 attribution-login-with-another-port = Anmeldung mit anderem Port:
+attribution-further-logins-with-other-ports = Weitere solche Anmeldungen:
 attribution-account = Konto:
 attribution-unknown = unbekannt
 attribution-accounts-found = Gefundene Konten:

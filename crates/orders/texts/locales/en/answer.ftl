@@ -176,6 +176,7 @@ attribution-port = port
 attribution-the-whole-minute = the whole minute
 attribution-search-looked-address-period = Several people can use one address at once, and there may be more than our search found.
 attribution-login-with-another-port = Login with another port:
+attribution-further-logins-with-other-ports = Further such logins:
 attribution-account = Account:
 attribution-unknown = unknown
 attribution-accounts-found = Accounts found:

@@ -146,6 +146,7 @@ attribution-port = port
 attribution-the-whole-minute = toute la minute
 attribution-search-looked-address-period = Plusieurs personnes peuvent utiliser une adresse en même temps, et notre recherche ne les a peut-être pas toutes trouvées.
 attribution-login-with-another-port = Connexion avec un autre port :
+attribution-further-logins-with-other-ports = Autres connexions de ce type :
 attribution-account = Compte :
 attribution-unknown = inconnu
 attribution-accounts-found = Comptes trouvés :

@@ -125,6 +125,7 @@ impl LetterOptions {
             gaps: Vec::new(),
             other_users: Vec::new(),
             later_users: Vec::new(),
+            is_search_partial: false,
             language: self.language,
             code: self.code.clone(),
             questions: self.questions.clone(),
@@ -227,6 +228,11 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
 
     for (found, order) in options.found.iter().zip(options.order.iter().cycle()) {
         let found = bailiwick_casework::correspondence::found::load(found)?;
+        if !found.is_whole() {
+            request.is_search_partial = true;
+            continue;
+        }
+
         let key = pseudonym_key(&caller.profile, found.jurisdiction)?;
         let order = read_order(order)?;
         let counts = bailiwick_casework::found::count_accounts(&[found], &order, &key);

@@ -348,6 +348,18 @@ fn texts(answer: &Answer, text: &str) -> [String; 3] {
 }
 
 #[test]
+fn a_letter_counts_the_logins_with_other_ports_that_it_does_not_list() {
+    let answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Phone, Category::Ip]);
+    let letter = |logins: u16| {
+        let ports = Vec::from_iter((41001..41001 + logins).map(Some));
+        let [_, _, letter] = texts(&answer, &neighbours_records(&ports));
+        letter
+    };
+    assert!(!letter(5).contains("Further such logins"));
+    assert!(letter(7).contains("Further such logins: 2"));
+}
+
+#[test]
 fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
     let answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Phone, Category::Ip]);
     let made = texts(&answer, &neighbours_records(&[Some(41001), Some(41002)]));
