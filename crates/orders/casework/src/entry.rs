@@ -729,10 +729,9 @@ pub(super) mod tests {
         let said = (refusal.code, refusal.field);
         assert_eq!(said, (RefusalCode::Incomplete, "ticket"));
 
-        let ordinary = POLICY.replace("# accepts_call_backs", "accepts_call_backs");
-        let accepting = ordinary.replace("# emergency_by_call_back", "emergency_by_call_back");
+        let accepting = POLICY.replace("# emergency_by_call_back", "emergency_by_call_back");
         for (policy, sends_files, is_entered) in [
-            (&ordinary, true, false),
+            (POLICY, true, false),
             (&accepting, false, false),
             (&accepting, true, true),
         ] {
@@ -779,14 +778,15 @@ pub(super) mod tests {
     #[test]
     fn members_are_shown_an_order_that_may_be_sealed() {
         let now = Timestamp::parse_rfc3339("2026-11-24T08:00:00Z").expect("an instant");
-        let accepting = POLICY.replacen("informs = ", "accepts_seals = true\ninforms = ", 1);
+        let [plain, accepting] = ["", "accepts_seals = true"]
+            .map(|setting| POLICY.replace("accepts_call_backs = true", setting));
         let file = [Digest([7; 32])];
         let ticket = |policy: &str, files: &[Digest], sends_files| {
             let entered =
                 prepared_under(policy, files.to_vec(), sends_files, ORDER.to_owned(), now);
             entered.expect("an order").ticket
         };
-        assert_eq!(ticket(POLICY, &file, true), None);
+        assert_eq!(ticket(&plain, &file, true), None);
         assert_eq!(ticket(&accepting, &[], true), None);
         assert_eq!(ticket(&accepting, &file, false), None);
         let ticket = ticket(&accepting, &file, true).expect("something to look at");

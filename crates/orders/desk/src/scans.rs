@@ -265,12 +265,8 @@ mod tests {
             (by_call.as_str(), Emergency, false),
             (by_either.as_str(), Emergency, true),
         ] {
-            let heading = "[instruments.european-production-order]\n";
-            let text = include_str!("../../../../config/policies/EU.toml").replacen(
-                heading,
-                &format!("{heading}{settings}\n"),
-                1,
-            );
+            let text = include_str!("../../../../config/policies/EU.toml")
+                .replace("accepts_call_backs = true", settings);
             let policy = Policy::parse(&text).expect("a policy");
             let prefers = prefers_seal(&policy, &policy, &instrument, priority);
             assert_eq!(prefers, expected, "{settings}");

@@ -86,7 +86,6 @@ pub(super) fn policy(code: &str, authority: &str) -> String {
             .replacen(listed, &drills, 1)
             .replacen("# registered =", "registered =", 1)
             .replacen("# accepts_seals", "accepts_seals", 1)
-            .replacen("# accepts_call_backs", "accepts_call_backs", 1)
             .replace("# emergency_", "emergency_");
 
         let start = SUBJECT_ACCESS
@@ -141,7 +140,7 @@ mod tests {
         let shipped = shipped.law().unwrap();
         let drilled = drilled.law().unwrap();
         assert!(drilled.instruments.contains_key(&drill));
-        assert!(drilled.accepts_call_backs() && !shipped.accepts_call_backs());
+        assert!(drilled.accepts_call_backs() && shipped.accepts_call_backs());
 
         let european = "european-production-order".parse().unwrap();
         for (law, is_on) in [(drilled, true), (shipped, false)] {

@@ -8,7 +8,7 @@ use crate::emergency::EmergencyEvidence;
 use crate::vocabulary::Priority;
 use crate::{Policy, RuleId};
 
-const ORDINARY: &str = "accepts_seals = true\naccepts_call_backs = true\n";
+const ORDINARY: &str = "accepts_seals = true\n";
 const SEAL: SignedBy = SignedBy::Seal {
     file: 1,
     validation: None,
@@ -73,11 +73,12 @@ fn a_custody_policy_without_instruments_accepts_no_sealed_emergency() {
 fn a_setting_that_could_have_no_effect_is_rejected() {
     let sample = include_str!("../../../../../config/policies/EU.toml");
     let without_panel = sample.replace("rights-panel = 2", "");
+    let without_call_backs = sample.replace("accepts_call_backs = true", "");
     let by_call_back = format!("{ORDINARY}emergency_by_call_back = true");
     for (text, settings, needed) in [
         (sample, "emergency_by_seal = true", "needs accepts_seals"),
         (
-            sample,
+            &without_call_backs,
             "emergency_by_call_back = true",
             "needs accepts_call_backs",
         ),

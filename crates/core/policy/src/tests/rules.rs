@@ -183,11 +183,12 @@ fn r02_seal_where_the_policy_accepts_it() {
 #[test]
 fn r02_call_back_needs_the_custody_policy_too() {
     let mut world = World::changed(|w| {
+        w.policy = european("accepts_call_backs = true", "");
         w.request.forum = jurisdiction("FR");
         signed_by(w, SignedBy::Transcription { is_signed: true });
     });
     world.fails(R::R02, Code::Authenticity, "does not accept a call-back");
-    world.policy = european("informs = ", "accepts_call_backs = true\ninforms = ");
+    world.policy = shipped("EU");
     world.case.callback = None;
     world.fails(R::R02, Code::Authenticity, "none was made");
 }

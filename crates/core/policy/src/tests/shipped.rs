@@ -60,6 +60,23 @@ fn the_samples_admit_the_longest_history_and_fifty_accounts() {
     }
 }
 
+/// Only an instrument for emergencies alone can do without call-backs.
+#[test]
+fn every_sample_can_answer_an_order_on_paper() {
+    let urgent = ["urgent-prosecution-order", "emergency-disclosure"];
+    for (sample, text) in SHIPPED {
+        let policy = Policy::parse(text).unwrap();
+        for (name, instrument) in &policy.law().unwrap().instruments {
+            let is_ordinary = !urgent.contains(&name.as_str());
+            assert_eq!(
+                instrument.accepts_call_backs, is_ordinary,
+                "{sample}: {name}"
+            );
+            assert!(!instrument.emergency_by_call_back, "{sample}: {name}");
+        }
+    }
+}
+
 /// A limit near a month, half a year or a year must admit the longest such period, even if the
 /// clocks go back in it.
 #[test]

@@ -59,9 +59,9 @@ fn an_open_request_is_reused_unless_the_call_is_repeated_or_asks_for_another() {
 
 #[test]
 fn an_unsigned_order_needs_a_small_file_or_a_call_back() {
-    let seals_only = Policy::parse(POLICY).expect("a policy");
-    let call_backs = POLICY.replace("# accepts_call_backs", "accepts_call_backs");
-    let call_backs = Policy::parse(&call_backs).expect("a policy");
+    let seals_only = POLICY.replace("accepts_call_backs = true", "accepts_seals = true");
+    let seals_only = Policy::parse(&seals_only).expect("a policy");
+    let call_backs = Policy::parse(POLICY).expect("a policy");
 
     let is_accepted =
         |entered: &Entered, bytes: usize, policy: &Policy| match SealedAttachments::seal(

@@ -88,7 +88,7 @@ pub(crate) struct Desk {
     pub(crate) holds: Mutex<Vec<PlaceHold>>,
     /// The code with which holds are refused, if any.
     pub(crate) hold_refusal: Mutex<Option<&'static str>>,
-    /// A line of TOML that is added to the policy's instrument.
+    /// The lines of TOML that say which evidence the policy's instrument accepts.
     pub(crate) accepts: Mutex<&'static str>,
     /// The number of records that an order matches in Germany.
     pub(crate) matches: Mutex<u32>,
@@ -237,7 +237,7 @@ async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
 
 async fn policy(State(desk): State<Arc<Desk>>, Path(of): Path<OfJurisdiction>) -> Response {
     let accepts = desk.accepts.lock().expect("unpoisoned");
-    let text = POLICY.replacen("\ninforms = ", &format!("\n{accepts}\ninforms = "), 1);
+    let text = POLICY.replacen("accepts_call_backs = true", &accepts, 1);
     let policy = Policy::parse(&text).expect("a shipped policy");
     if of.jurisdiction != germany() {
         return StatusCode::NOT_FOUND.into_response();

@@ -14,7 +14,7 @@ use bailiwick_policy::register::contact_digest;
 use bailiwick_types::{Digest, RequestId};
 
 use super::super::world::{Case, name, signing_key};
-use super::story::{CONTACT, Filing, POLICY, Story, register};
+use super::story::{CONTACT, Filing, Story, register};
 use super::{FORGED, refusing_disposition};
 use crate::checks::PolicyRefusal;
 use crate::refusal::ReleaseRefusal;
@@ -22,17 +22,6 @@ use crate::refusal::ReleaseRefusal;
 const CLERK: &str = "clara";
 const COLLEAGUE: &str = "otto";
 const WAITS: AssessedDisposition = AssessedDisposition::Incomplete { rule: 2 };
-
-fn story_accepting_unsigned_orders() -> Story {
-    let mut story = Story::new();
-    let instrument = "[instruments.requisition]\n";
-    let policy = POLICY.replace(
-        instrument,
-        &format!("{instrument}accepts_call_backs = true\n"),
-    );
-    story.world.use_policy(|_| policy.clone());
-    story
-}
 
 fn as_typed_in(mut filing: Filing) -> Filing {
     filing.is_signed = false;
@@ -69,7 +58,7 @@ fn assert_refused_by_r02(story: &mut Story, case: &Case) {
 
 #[test]
 fn two_people_can_stand_for_the_officer_of_an_authority_without_keys() {
-    let mut story = story_accepting_unsigned_orders();
+    let mut story = Story::new();
     let key = IdentityKey::of(&signing_key("tribunal-paris"));
     let keyless = register().replace(&format!("\"{key}\""), "");
     story.world.register = Register::parse(&keyless).unwrap();
@@ -85,7 +74,7 @@ fn two_people_can_stand_for_the_officer_of_an_authority_without_keys() {
 
 #[test]
 fn a_policy_that_does_not_mention_call_backs_accepts_none() {
-    let mut story = Story::new();
+    let mut story = Story::with_evidence("");
     let case = enter_typed_order(&mut story);
     transcribe_and_call_back(&mut story, &case);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
@@ -99,7 +88,7 @@ fn a_clerk_alone_gets_nothing_released() {
         (CLERK, true),
         ("an-invented-colleague", true),
     ] {
-        let mut story = story_accepting_unsigned_orders();
+        let mut story = Story::new();
         let mut filing = as_typed_in(story.filing(1));
         filing.request.entered_by = name(entered_by);
 
@@ -136,7 +125,7 @@ fn a_clerk_with_the_leading_vault_cannot_invent_the_call() {
     ];
 
     for forge in forgeries {
-        let mut story = story_accepting_unsigned_orders();
+        let mut story = Story::new();
         let case = enter_typed_order(&mut story);
         story.log_statement(&case, CLERK, Stated::Transcribed);
 
@@ -169,7 +158,7 @@ fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
             refusing_disposition(2, FORGED),
         ),
     ] {
-        let mut story = story_accepting_unsigned_orders();
+        let mut story = Story::new();
         let case = enter_typed_order(&mut story);
         story.log_statement(&case, CLERK, Stated::Transcribed);
         story.log_statement(&case, COLLEAGUE, statement);
@@ -180,7 +169,7 @@ fn the_call_must_reach_the_registered_contact_and_confirm_the_order() {
 
 #[test]
 fn the_signatures_count_for_one_original_only() {
-    let mut story = story_accepting_unsigned_orders();
+    let mut story = Story::new();
     let case = enter_typed_order(&mut story);
     transcribe_and_call_back(&mut story, &case);
     let mut swapped = as_typed_in(story.filing(1));
@@ -199,7 +188,7 @@ fn the_signatures_count_for_one_original_only() {
 #[test]
 fn no_call_helps_an_emergency_or_an_order_without_an_original() {
     for is_emergency in [true, false] {
-        let mut story = story_accepting_unsigned_orders();
+        let mut story = Story::new();
         let mut filing = as_typed_in(story.emergency_filing());
         if !is_emergency {
             filing = as_typed_in(story.filing(1));
@@ -214,7 +203,7 @@ fn no_call_helps_an_emergency_or_an_order_without_an_original() {
 
 /// Enters a typed order that the police issue and the prosecutor validates, with these contacts.
 fn validated_order(police: &str, prosecutor: &str) -> (Story, Case) {
-    let mut story = story_accepting_unsigned_orders();
+    let mut story = Story::new();
     let register_text = register().replacen("investigating-judge", "police", 1);
     let (before, after) = register_text.rsplit_once(CONTACT).unwrap();
     let before = before.replace(CONTACT, police);
@@ -259,7 +248,7 @@ fn the_number_alone_names_a_contact_but_an_address_alone_does_not() {
         ("greffe@tribunal.example", WAITS),
         ("+33 1 99 00 12 3", WAITS),
     ] {
-        let mut story = story_accepting_unsigned_orders();
+        let mut story = Story::new();
         story.world.register = Register::parse(&register().replace(CONTACT, &whole)).unwrap();
         let case = enter_typed_order(&mut story);
         story.log_statement(&case, CLERK, Stated::Transcribed);

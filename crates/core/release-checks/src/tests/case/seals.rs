@@ -8,7 +8,7 @@ use bailiwick_threshold::seal_file;
 use bailiwick_types::{Digest, Role};
 
 use super::super::world::{Case, seat};
-use super::story::{Filing, POLICY, Story, register};
+use super::story::{Filing, Story, register};
 use super::{FORGED, refusing_disposition};
 
 /// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was
@@ -54,7 +54,7 @@ fn a_seal_can_stand_for_an_officers_signature() {
     let register_text = register().replacen("callback_contact", &seals, 1);
     let register = Register::parse(&register_text).unwrap();
 
-    let mut story = Story::new();
+    let mut story = Story::with_evidence("");
     story.world.register = register.clone();
     let case = enter_unsigned_order(&mut story, &files);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
@@ -67,11 +67,7 @@ fn a_seal_can_stand_for_an_officers_signature() {
         .unwrap();
     assert_eq!(known_case.facts().unwrap().document, None);
 
-    let mut story = Story::new();
-    let instrument = "[instruments.requisition]\n";
-    let accepting = POLICY.replace(instrument, &format!("{instrument}accepts_seals = true\n"));
-    story.world.use_policy(|_| accepting.clone());
-
+    let mut story = Story::with_evidence("accepts_seals = true");
     let case = enter_unsigned_order(&mut story, &files);
     assert_eq!(
         story.assess(&case),
@@ -105,14 +101,8 @@ fn a_failed_verification_is_not_taken_for_a_missing_seal() {
         (true, "crashes the verifier", None),
         (true, "is being verified", Some(Pending)),
     ] {
-        let mut story = Story::new();
-        let instrument = "[instruments.requisition]\n";
-        let terms =
-            format!("{instrument}accepts_seals = true\naccepts_call_backs = {accepts_calls}\n");
-        story
-            .world
-            .use_policy(|_| POLICY.replace(instrument, &terms));
-
+        let terms = format!("accepts_seals = true\naccepts_call_backs = {accepts_calls}");
+        let mut story = Story::with_evidence(&terms);
         let case = enter_unsigned_order(&mut story, &[file.into()]);
         story.world.sync();
         let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));

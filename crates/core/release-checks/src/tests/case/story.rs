@@ -83,6 +83,14 @@ pub(super) struct Story {
 }
 
 impl Story {
+    /// Starts a story whose instrument has these settings in place of `accepts_call_backs`.
+    pub(super) fn with_evidence(settings: &str) -> Self {
+        let mut story = Self::new();
+        let policy = POLICY.replace("accepts_call_backs = true", settings);
+        story.world.use_policy(|_| policy.clone());
+        story
+    }
+
     pub(super) fn new() -> Self {
         let mut world = World::new();
         world.use_policy(|_| POLICY.to_owned());

@@ -22,14 +22,9 @@ const BY_CALL_BACK: &str = "emergency_by_call_back = true";
 const TO_PANEL: Says = Says::Escalate { rule: 21 };
 
 fn story_with(setting: &str) -> Story {
-    let mut story = Story::new();
-    let instrument = "[instruments.requisition]\n";
-    let settings =
-        format!("{instrument}accepts_seals = true\naccepts_call_backs = true\n{setting}\n");
-    story
-        .world
-        .use_policy(|_| POLICY.replace(instrument, &settings));
-    story
+    Story::with_evidence(&format!(
+        "accepts_seals = true\naccepts_call_backs = true\n{setting}"
+    ))
 }
 
 fn filing(story: &Story, number: u8) -> Filing {
