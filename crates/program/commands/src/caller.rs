@@ -27,7 +27,8 @@ impl Caller {
     /// Creates a caller from a profile, without connecting to the cluster yet.
     ///
     /// # Errors
-    /// [`Failure`] (usage) when the profile's TLS files are invalid, or it has no seeds.
+    /// [`Failure`] (usage) when the profile's TLS files or trust file are invalid, or it has no
+    /// seeds.
     pub fn new(profile: Profile, output: Output) -> Result<Self, Failure> {
         let cluster = connect::cluster(&profile)?;
         Ok(Self {

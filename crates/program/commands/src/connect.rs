@@ -7,7 +7,6 @@ use bailiwick_client::edge_http::EdgeClient;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_daemon::revocations;
-use bailiwick_daemon::terminal::note;
 use bailiwick_transport::TlsIdentity;
 use bailiwick_types::PeerRole;
 
@@ -19,7 +18,7 @@ const EDGE_DEADLINE: Duration = Duration::from_secs(20);
 /// Creates a client for the profile's cluster, without connecting yet.
 ///
 /// # Errors
-/// [`Failure`] (usage) when the profile's TLS files are invalid, or it has no seeds.
+/// [`Failure`] (usage) when the profile's TLS files or trust file are invalid, or it has no seeds.
 pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
     if profile.seeds.is_empty() {
         return Err(missing("seeds", "addresses of vault nodes"));
@@ -31,29 +30,23 @@ pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
         tls: identity(profile)?,
         deadline,
     });
-    trust_voters(&cluster, profile);
+    trust_voters(&cluster, profile)?;
     Ok(match profile.signing_key()? {
         Some(key) => cluster.with_signing_key(key),
         None => cluster,
     })
 }
 
-/// Limits a client to the regions of the voters in the profile's trust file, or warns that the file
-/// is unusable. An operator is exempt, because a freeze must reach a group wherever it is.
-pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) {
-    if cluster.tls().identity().role != PeerRole::Operator
-        && let Some(path) = &profile.trust
-    {
-        match profile.trust_file() {
-            Ok(trust) => cluster.trust_voters(&trust),
-            Err(failure) => note(&format!(
-                "warning: cannot use the trust file {}, so calls may go to vaults outside the \
-                 regions of its voters: {}",
-                path.display(),
-                failure.why
-            )),
-        }
+/// Limits a client to the regions of the voters in the profile's trust file. An operator is exempt,
+/// because a freeze must reach a group wherever it is.
+///
+/// # Errors
+/// [`Failure`] (usage) when the profile names a trust file that cannot be used.
+pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) -> Result<(), Failure> {
+    if cluster.tls().identity().role != PeerRole::Operator && profile.trust.is_some() {
+        cluster.trust_voters(&profile.trust_file()?);
     }
+    Ok(())
 }
 
 /// Creates a client for the profile's edge, without connecting yet.

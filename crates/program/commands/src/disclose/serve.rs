@@ -187,8 +187,8 @@ pub(super) async fn run_with_profile_file(
         profile,
         output: caller.output,
     };
+    trust_voters(&caller.cluster, &caller.profile)?;
     bailiwick_daemon::revocations::follow_cluster(&caller.cluster, stop.clone());
-    trust_voters(&caller.cluster, &caller.profile);
     create_private_folder(&options.folder).for_file(&options.folder)?;
 
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
@@ -267,10 +267,10 @@ pub(super) async fn run_with_profile_file(
 fn reload_seeds(cluster: &Cluster, profile_file: &Path) {
     match Profile::load(profile_file) {
         Ok(profile) if profile.seeds.is_empty() => tracing::warn!("the profile has no seeds"),
-        Ok(profile) => {
-            trust_voters(cluster, &profile);
-            cluster.set_seeds(profile.seeds);
-        }
+        Ok(profile) => match trust_voters(cluster, &profile) {
+            Ok(()) => cluster.set_seeds(profile.seeds),
+            Err(failure) => tracing::warn!(why = failure.why, "cannot read the trust file again"),
+        },
         Err(failure) => tracing::warn!(why = failure.why, "cannot read the profile again"),
     }
 }

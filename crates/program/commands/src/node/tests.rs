@@ -756,3 +756,26 @@ fn a_joined_desk_encrypts_its_inbox_under_its_own_key() {
     let config: toml::Table = config.parse().unwrap();
     assert_eq!(config["inbox_key"], config["signing_key"]);
 }
+
+/// Without the voters' regions, a false directory could send calls to a vault anywhere.
+#[tokio::test]
+async fn only_an_operator_can_call_vaults_with_an_unreadable_trust_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+
+    for (name, is_exempt) in [("p1r", false), ("olga", true)] {
+        command(root, &format!("node join @p/p.bundle --yes --dir @{name}")).unwrap();
+        let path = root.join(name).join("profile.toml");
+        let mut profile = bailiwick_casework::profile::Profile::load(&path).unwrap();
+        // No vault runs that could have newer lists.
+        profile.tls.revocations = None;
+        assert!(crate::connect::cluster(&profile).is_ok());
+
+        profile.trust = Some(root.join("lost.toml"));
+        match crate::connect::cluster(&profile) {
+            Ok(_) => assert!(is_exempt),
+            Err(failure) => assert!(!is_exempt && failure.what.contains("lost.toml")),
+        }
+    }
+}
