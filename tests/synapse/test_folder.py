@@ -30,7 +30,7 @@ class Folder(test_module.Case):
 
     def add_worker(self, is_marked: bool = True) -> None:
         """Creates a worker's queue with a record. The modules up to 1.5.0 did not mark their files."""
-        Queue(self.other, 3).put([test_module.login()])
+        Queue(self.other).put([test_module.login()])
         if not is_marked:
             self.other.with_name("other.sqlite3.bailiwick").unlink(missing_ok=True)
 

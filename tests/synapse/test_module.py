@@ -52,7 +52,7 @@ class Case(unittest.TestCase):
         self.addCleanup(self.edge.stop)
         self.config = Config.parse(self.edge.settings)
         self.file = self.folder / "queue/master.sqlite3"
-        self.queue = Queue(self.file, 3)
+        self.queue = Queue(self.file)
         self.database = sqlite3.connect(self.folder / "homeserver.db", isolation_level=None)
         self.addCleanup(self.database.close)
         self.txn: Any = self.database.cursor()
@@ -77,7 +77,7 @@ class Delivery(Case):
     def test_events_outlast_a_restart_and_then_leave_no_trace(self) -> None:
         self.queue.put([login(), number_confirmed("@a:x", DIGITS, 1_700_000_000_001)])
         self.assertEqual((self.file.stat().st_mode & 0o777, self.file.parent.stat().st_mode & 0o777), (0o600, 0o700))
-        self.queue = Queue(self.file, 3)
+        self.queue = Queue(self.file)
         self.assertEqual(self.queue.length(Kind.NUMBER), 1)
         self.send()
         address, number = self.edge.records()
@@ -86,16 +86,6 @@ class Delivery(Case):
         )
         self.assertEqual((number["residence"], number["number"]), ("DE", "+" + DIGITS))
         self.assertNotRegex(b"".join(map(Path.read_bytes, self.file.parent.iterdir())), b"203.0.113|49151|@a:x")
-
-    def test_a_full_queue_drops_only_addresses(self) -> None:
-        dropped = metric("dropped_total")
-        with self.assertLogs(level="ERROR"):
-            self.queue.put([login() for _ in range(5)])
-        for _ in range(4):
-            self.queue.put([number_confirmed("@a:x", DIGITS, 1), number_ended("@a:x", 2)])
-            self.queue.put([account_deleted("@a:x", 3)])
-        self.assertEqual([self.queue.length(kind) for kind in Kind], [3, 4, 4, 4])
-        self.assertEqual(metric("dropped_total") - dropped, 2)
 
     def test_a_refusal_is_erased_counted_and_logged_without_its_value(self) -> None:
         refused = metric("refused_total", kind="address", code="private")
@@ -131,7 +121,7 @@ class Delivery(Case):
     def test_a_deletion_waits_for_its_accounts_records_in_other_workers_queues(self) -> None:
         for record in login(), number_confirmed("@a:x", DIGITS, 1):
             self.edge.calls.clear()
-            other = Queue(self.file.with_name("worker 1?.sqlite3"), 3)
+            other = Queue(self.file.with_name("worker 1?.sqlite3"))
             other.put([record, account_deleted("@b:x", 1)])
             self.queue.put([account_deleted("@a:x", 1), account_deleted("@b:x", 1)])
             with self.assertLogs() as logs:
@@ -271,7 +261,7 @@ class Addresses(Case):
         self.assertEqual(metric("skipped_total", kind="address", reason="no_device") - skipped, 2)
         self.use("192.0.2.3", now() + 1_000_000)
         with later(3600):
-            sessions = Sessions(Queue(self.file, 3), AddressFilter([]))
+            sessions = Sessions(Queue(self.file), AddressFilter([]))
             while sessions.queue_new_rows(self.txn):
                 pass
             self.send()
@@ -404,7 +394,7 @@ class Callbacks(Case):
             changed = self.load(object())["on_user_deactivation_status_changed"]
         self.assertIn("sends no deletion", logs.output[0])
         asyncio.run(changed("@left:x", True, False))
-        self.assertEqual(Queue(self.file, 3).length(Kind.DELETION), 0)
+        self.assertEqual(Queue(self.file).length(Kind.DELETION), 0)
 
     def test_a_missing_part_of_synapse_is_named_at_the_start(self) -> None:
         with mock.patch("synapse.__version__", "1.99.0"):
@@ -417,7 +407,7 @@ class Callbacks(Case):
     def test_a_bridges_login_is_not_the_users(self) -> None:
         self.assertRaisesRegex(ConfigError, "bridges: list", self.load, mock.Mock(InternalAuth), "irc.yaml")
         self.config = Config.parse({**self.edge.settings, "bridges": "192.0.2.8 2001:0DB8::8"})
-        self.queue = Queue(Path(self.config.queue, "master.sqlite3"), 3)
+        self.queue = Queue(Path(self.config.queue, "master.sqlite3"))
         on_login = self.load(mock.Mock(InternalAuth), "irc.yaml")["check_login_for_spam"]
         for address in "192.0.2.8", "::ffff:192.0.2.8", "2001:db8::8", "192.0.2.1":
             asyncio.run(on_login("@a:x", None, None, [(None, address)]))
@@ -440,12 +430,18 @@ class Callbacks(Case):
     def test_a_login_succeeds_although_the_disk_is_full(self) -> None:
         check = self.load(mock.Mock(InternalAuth))["check_login_for_spam"]
         full = sqlite3.OperationalError("database or disk is full")
+        dropped = metric("dropped_total")
         with mock.patch.object(Queue, "put", side_effect=full), self.assertLogs(level="ERROR"):
             self.assertEqual(asyncio.run(check("@a:x", None, None, [(None, ADDRESS)])), "NOT_SPAM")
+        self.assertEqual(metric("dropped_total") - dropped, 1)
+
+    def test_a_former_limit_of_the_queue_is_ignored(self) -> None:
+        limited = Bailiwick.parse_config(self.edge.settings | {"queue_limit": 1})
+        self.assertEqual(limited, Bailiwick.parse_config(self.edge.settings))
 
     def test_a_wrong_setting_is_named(self) -> None:
         self.assertRaisesRegex(ConfigError, "edge: this setting is missing", Bailiwick.parse_config, {})
-        wrong = [("edge", "http://e"), ("residence", False), ("residence", "de"), ("queue_limit", 0), ("port", 1)]
+        wrong = [("edge", "http://e"), ("residence", False), ("residence", "de"), ("port", 1)]
         wrong += [("bridges", value) for value in (None, [1], ["irc.example.org"], "192.0.2.10/24")]
         for name, value in [*wrong, ("authority", str(self.folder / "none")), ("key", str(self.folder / "none"))]:
             self.assertRaisesRegex(ConfigError, f"{name}: ", Bailiwick.parse_config, self.edge.settings | {name: value})

@@ -16,20 +16,20 @@ class Config:
     key: str  # That certificate's private key.
     residence: str  # The country of all users. Synapse knows none, and without one a user's records could be split.
     queue: str  # The folder for the events that wait for the edge.
-    queue_limit: int = 1_000_000  # The most addresses that wait in one process. Each takes about 250 bytes.
     bridges: tuple[str, ...] = ()  # The addresses and networks from which bridges act as users.
 
     @classmethod
     def parse(cls, settings: dict[str, Any]) -> "Config":
         """Raises a ValueError that names the first wrong setting."""
+        # A configuration for release 1.7.0 can have `queue_limit`, which has no effect.
+        settings = {name: value for name, value in settings.items() if name != "queue_limit"}
         known = {field.name: field for field in fields(cls)}
         for name, value in settings.items():
             if name not in known:
                 raise ValueError(f"{name}: unknown setting; the settings are {', '.join(known)}")
-            if name != "bridges" and type(value) is not known[name].type:
+            if name != "bridges" and not isinstance(value, str):
                 # YAML reads Norway's code, NO, as false.
-                expected = "a whole number" if known[name].type is int else "text, in quotes if necessary"
-                raise ValueError(f"{name}: expected {expected}")
+                raise ValueError(f"{name}: expected text, in quotes if necessary")
         for name, field in known.items():
             if name not in settings and field.default is MISSING:
                 raise ValueError(f"{name}: this setting is missing")
@@ -40,8 +40,6 @@ class Config:
             raise ValueError("edge: expected a URL such as https://edge.example.org:7400")
         if not re.fullmatch("[A-Z]{2}", self.residence):
             raise ValueError("residence: expected a country code of two capital letters, such as DE")
-        if self.queue_limit < 1:
-            raise ValueError("queue_limit: must be at least 1")
         self.load_tls()
 
     def load_tls(self) -> ssl.SSLContext:

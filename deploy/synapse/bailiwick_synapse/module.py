@@ -121,6 +121,6 @@ def _is_restricted(txn: LoggingTransaction, user_id: str) -> bool:
 def _open_queue(config: Config, process_name: str) -> Queue:
     path = Path(config.queue, f"{process_name}.sqlite3")
     try:
-        return Queue(path, config.queue_limit)
+        return Queue(path)
     except (OSError, sqlite3.Error) as error:
         raise ConfigError(f"The Bailiwick module cannot open its queue {path}: {error}") from None

@@ -4,7 +4,6 @@ The file is not Synapse's database, whose backups and replicas would keep every 
 """
 
 import json
-import logging
 import sqlite3
 import threading
 from collections import Counter
@@ -12,10 +11,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import closing
 from pathlib import Path
 
-from . import folder, metrics
+from . import folder
 from .events import Event, Kind, now
-
-logger = logging.getLogger(__name__)
 
 FORMAT_VERSION = 1
 
@@ -45,12 +42,11 @@ SELECT_DUE = f"""
 class Queue:
     """Any thread may call the methods. A change is on disk when they return."""
 
-    def __init__(self, path: Path, max_addresses: int) -> None:
+    def __init__(self, path: Path) -> None:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         path.touch(mode=0o600)
         folder.mark_as_queue(path)
         self._path = path
-        self._max_addresses = max_addresses
         self._lock = threading.Lock()
         self._database = sqlite3.connect(path, check_same_thread=False)
         (version,) = self._database.execute("PRAGMA user_version").fetchone()
@@ -64,22 +60,16 @@ class Queue:
         return self._lengths[kind]
 
     def put(self, events: Iterable[Event], delay_seconds: int = 0) -> None:
-        """Adds events. Only addresses are dropped at the limit: without the others, answers would be wrong."""
-        due, dropped = now() + delay_seconds * 1000, 0
+        """Adds events. Only the disk limits their number, because no answer would mention a dropped one."""
+        due = now() + delay_seconds * 1000
         with self._lock:
             lengths = self._lengths.copy()
             with self._database:
                 for event in events:
-                    if event.kind is Kind.ADDRESS and lengths[Kind.ADDRESS] >= self._max_addresses:
-                        dropped += 1
-                        continue
                     row = (event.kind.value, event.account, json.dumps(event.fields), due)
                     self._database.execute("INSERT INTO events VALUES (NULL, ?, ?, ?, ?)", row)
                     lengths[event.kind] += 1
             self._lengths = lengths
-        if dropped:
-            metrics.DROPPED.inc(dropped)
-            logger.error("The queue is full (queue_limit: %d). Addresses dropped: %d", self._max_addresses, dropped)
 
     def due(self, kind: Kind, limit: int) -> dict[int, Event]:
         """Returns the events that should be sent next, by their ids. They stay in the queue."""
