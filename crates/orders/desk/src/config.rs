@@ -34,8 +34,8 @@ pub struct DeskConfig {
     /// secrecy.
     #[serde(default = "default_notice_days")]
     pub notice_days: u16,
-    /// The file with a key of the desk's own that encrypts the inbox. Without it, the inbox's key
-    /// is derived from a pseudonym key, which auditors and approvers also have.
+    /// The file with a key of the desk's own that encrypts the inbox. Without it, the desk uses
+    /// its `signing_key`, and needs one of the two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inbox_key: Option<PathBuf>,
     /// The `host:port` of the HTTPS API.

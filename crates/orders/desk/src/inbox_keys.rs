@@ -1,9 +1,9 @@
 //! Provides the keys of the desk's inbox, and remembers those that are no longer configured.
 //!
-//! New data is encrypted to `inbox_key` or, without that setting, to a key that is derived from the
-//! first pseudonym key. Either can leave the configuration while orders are waiting. The file
-//! `inbox-keys` therefore holds all keys that the inbox has had, encrypted once to each of the
-//! desk's own private keys. It is a JSON list of these copies in hexadecimal.
+//! New data is encrypted to a key that is derived from `inbox_key`, or else from `signing_key`.
+//! Either can leave the configuration while orders are waiting. The file `inbox-keys` therefore
+//! holds all keys that the inbox has had, encrypted once to each of the desk's own private keys. It
+//! is a JSON list of these copies in hexadecimal.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -40,21 +40,12 @@ impl InboxKeys {
         config: &DeskConfig,
         custodies: impl Iterator<Item = &'a Custody>,
     ) -> anyhow::Result<Self> {
-        let mut seeds = Vec::new();
-        let mut own = Vec::new();
-        if let Some(path) = &config.inbox_key {
-            let key = files::read_secret(path).context("inbox_key")?;
-            seeds.push(derive(INBOX_LABEL, key.as_slice())?);
-            own.push(derive(FILE_LABEL, key.as_slice())?);
-        }
+        let (mut seeds, mut own) =
+            read_own_keys(config.inbox_key.as_deref(), config.signing_key.as_deref())?;
 
+        // Up to release 1.7.0, a desk without `inbox_key` stored orders under one of these.
         for custody in custodies {
             seeds.push(derive(INBOX_LABEL, custody.salts.as_slice())?);
-        }
-
-        if let Some(path) = &config.signing_key {
-            let key = files::read_secret(path).context("signing_key")?;
-            own.push(derive(FILE_LABEL, key.as_slice())?);
         }
 
         let tls_key = Zeroizing::new(std::fs::read(&config.tls.key).context("tls.key")?);
@@ -139,6 +130,32 @@ impl InboxKeys {
         files::replace(&self.path, &serde_json::to_vec(&copies)?)
             .with_context(|| format!("write {}", self.path.display()))
     }
+}
+
+/// Returns the seeds of the inbox's keys, and those of the keys that protect their file.
+///
+/// The TLS key cannot stand in for both settings, because renewing it would lose every order.
+fn read_own_keys(
+    inbox_key: Option<&Path>,
+    signing_key: Option<&Path>,
+) -> anyhow::Result<(Vec<Seed>, Vec<Seed>)> {
+    let mut seeds = Vec::new();
+    let mut own = Vec::new();
+    for (setting, path) in [("inbox_key", inbox_key), ("signing_key", signing_key)] {
+        let Some(path) = path else { continue };
+        let key = files::read_secret(path).context(setting)?;
+        if seeds.is_empty() {
+            seeds.push(derive(INBOX_LABEL, key.as_slice())?);
+        }
+        own.push(derive(FILE_LABEL, key.as_slice())?);
+    }
+
+    anyhow::ensure!(
+        !seeds.is_empty(),
+        "inbox_key: the desk has no key of its own to encrypt orders: set `inbox_key` or \
+         `signing_key` to a file from `bailiwick key generate identity`"
+    );
+    Ok((seeds, own))
 }
 
 fn decapsulation_keys(seeds: &[Seed]) -> Vec<DecapsulationKey> {
@@ -241,6 +258,25 @@ mod tests {
         assert_eq!(readable(&data, &[1], &[11]), 1);
         std::fs::remove_file(data.path().join(FILE))?;
         assert_eq!(readable(&data, &[1], &[12]), 1);
+        Ok(())
+    }
+
+    #[test]
+    fn new_orders_are_encrypted_under_a_key_that_only_the_desk_has() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [inbox, signing] = ["inbox.key", "signing.key"].map(|name| folder.path().join(name));
+        for path in [&inbox, &signing] {
+            bailiwick_casework::keys::generate_signing_key(path)?;
+        }
+
+        for (inbox_key, used) in [(Some(inbox.as_path()), &inbox), (None, &signing)] {
+            let (seeds, _) = read_own_keys(inbox_key, Some(signing.as_path()))?;
+            let expected = derive(INBOX_LABEL, files::read_secret(used)?.as_slice())?;
+            assert!(seeds == [expected]);
+        }
+
+        let refusal = read_own_keys(None, None).err().context("a refusal")?;
+        assert!(refusal.to_string().starts_with("inbox_key: "));
         Ok(())
     }
 }

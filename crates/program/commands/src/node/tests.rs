@@ -733,7 +733,6 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
     assert!(joined.refresh().unwrap().is_some());
 }
 
-/// Auditors have the pseudonym keys, from which a desk without an `inbox_key` derives that key.
 #[test]
 fn a_joined_desk_encrypts_its_inbox_under_its_own_key() {
     let folder = tempfile::tempdir().unwrap();

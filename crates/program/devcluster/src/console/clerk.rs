@@ -110,9 +110,14 @@ pub(crate) fn write_desk(
 
     // A development cluster made by an earlier version has no signing key for the intake service,
     // and does not require signed commands.
-    config
-        .signing_key
-        .take_if(|_| !layout.key(crate::layout::INTAKE).exists());
+    if !layout.key(crate::layout::INTAKE).exists() {
+        let inbox_key = layout.key("inbox");
+        if !inbox_key.exists() {
+            bailiwick_casework::keys::generate_signing_key(&inbox_key)?;
+        }
+        config.signing_key = None;
+        config.inbox_key = Some(std::path::absolute(inbox_key)?);
+    }
     change(&mut config);
     files::create_private_folder(&folder)
         .with_context(|| format!("cannot create {}", folder.display()))?;

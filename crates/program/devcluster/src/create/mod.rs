@@ -196,7 +196,7 @@ pub(super) fn desk(ports: Ports) -> DeskConfig {
         file: None,
         signing_key: Some(signing_key(INTAKE)),
         recipients: vec![PathBuf::from(format!("../keys/{RECIPIENT}.card.toml"))],
-        inbox_key: None,
+        inbox_key: Some(signing_key(INTAKE)),
         panel_key: Some(PathBuf::from(format!("../keys/{PANEL_KEY}.key"))),
         register: Some(PathBuf::from("..").join(REGISTER)),
         letterhead: letterhead(),
