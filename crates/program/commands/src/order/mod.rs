@@ -274,7 +274,9 @@ fn import(
     })?;
 
     let summary = order_summary(&order, signed);
-    output.document(&summary, || describe(&summary));
+    output.document(&summary, || {
+        describe(&summary, read::describe_window(&order))
+    });
     if let Some(until) = order.gag_until {
         terminal::note(&format!(
             "the order is secret until {until}: nobody may tell the subject before then"
@@ -661,7 +663,7 @@ pub async fn submit_transcribed(
     submit_request(caller, entered, &files, Duplicates::Ignore, None).await
 }
 
-fn describe(order: &OrderSummary) -> String {
+fn describe(order: &OrderSummary, window: String) -> String {
     let kinds: Vec<_> = order.kinds.iter().map(|kind| kind.as_str()).collect();
     let purpose = match order.purpose {
         bailiwick_envelope::request::Purpose::Identify => "to identify the user",
@@ -672,7 +674,7 @@ fn describe(order: &OrderSummary) -> String {
     let signed = if order.signed {
         "who signed the order; the members check the key"
     } else {
-        "who has not signed the order: the policy must accept the authority's seal instead"
+        "who has not signed the order: the policy must accept a call-back or a seal instead"
     };
 
     let people = counted(order.subjects, "account", "accounts");
@@ -694,10 +696,7 @@ fn describe(order: &OrderSummary) -> String {
             "asks for",
             format!("{} of {people}, {purpose}", kinds.join(" and ")),
         ),
-        (
-            "window",
-            format!("from {} until before {}", order.from, order.to),
-        ),
+        ("window", window),
         ("valid until", order.valid_until.to_string()),
     ]
     .map(|(name, value)| format!("{name:11}  {value}"))

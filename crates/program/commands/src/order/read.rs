@@ -213,10 +213,19 @@ fn request_lines(scope: &[ScopeLine], offsets: WrittenOffsets) -> BTreeSet<Strin
     scope.iter().map(describe).collect()
 }
 
-fn describe_window(order: &Order) -> String {
+/// Says which time an order asks about. Without a period, its `from` and `to` only bound the time
+/// at which it may be entered.
+pub(super) fn describe_window(order: &Order) -> String {
     let scope = &order.scope;
     let offsets = order.offsets;
     let Some(cutoff) = scope.last_address else {
+        if scope.is_current && scope.addresses().next().is_some() {
+            return "no period: the current number, and each address at its own time".to_owned();
+        }
+        if scope.is_current {
+            return "no period: the current number".to_owned();
+        }
+
         let from = offsets.from.format(scope.from);
         let to = offsets.to.format(scope.to);
         return format!("from {from} until before {to}");
@@ -344,5 +353,14 @@ mod tests {
                 "this request  ip, from 2026-11-21T00:20:00+05:30 until before 2026-11-21T00:30:00+05:30"
             ]
         );
+    }
+
+    #[test]
+    fn an_order_without_a_period_is_not_shown_with_one() {
+        let sample = include_str!("../../../../../config/order.json");
+        let (head, _) = sample.split_once("\"scope\"").expect("a scope");
+        let scope = r#"{"subjects": ["alice"], "kinds": ["phone"], "purpose": "identify"}"#;
+        let order = Order::parse(&format!("{head}\"scope\": {scope}}}")).expect("an order");
+        assert_eq!(describe_window(&order), "no period: the current number");
     }
 }
