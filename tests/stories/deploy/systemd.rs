@@ -123,6 +123,17 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Without the boot id, a vault that has crashed must assume that it has lost writes.
+#[test]
+fn the_vaults_unit_does_not_hide_the_boot_id() -> anyhow::Result<()> {
+    let unit = std::fs::read_to_string(shipped("systemd").join("bailiwick-vault.service"))?;
+    ensure!(
+        !unit.lines().any(|line| line.starts_with("ProcSubset=")),
+        "the vault cannot read /proc/sys"
+    );
+    Ok(())
+}
+
 /// Control for the exposure tests: a unit without hardening scores above the limit.
 #[test]
 fn a_unit_without_hardening_is_seen() -> anyhow::Result<()> {

@@ -10,6 +10,9 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 
+/// The file with the number that Linux draws at each start of the machine.
+const BOOT_ID_FILE: &str = "/proc/sys/kernel/random/boot_id";
+
 /// A directory tree. Paths are relative to the disk's root, with `/` between components.
 pub trait Disk: Send + Sync + 'static {
     /// Creates an empty file and opens it for reading and writing. An existing file is truncated.
@@ -274,7 +277,15 @@ impl Disk for OsDisk {
     }
 
     fn boot_id(&self) -> Option<u64> {
-        let id = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+        let id = fs::read_to_string(BOOT_ID_FILE)
+            .inspect_err(|error| {
+                tracing::warn!(
+                    %error,
+                    "cannot read {BOOT_ID_FILE}, so a crash counts as a power cut and can stop \
+                     storing for a minute: remove ProcSubset=pid from the vault's unit"
+                );
+            })
+            .ok()?;
         u64::from_str_radix(id.replace('-', "").get(..16)?, 16).ok()
     }
 }
