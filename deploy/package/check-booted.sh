@@ -32,6 +32,9 @@ join() {
         if [[ $unit == bailiwick-approver@* ]]; then
             [[ $(systemctl show --value --property ExecStart "$unit") == *path=/usr/bin/bailiwick-keyholder* ]]
         fi
+        if [[ $(systemctl show --value --property CanReload "$unit") == yes ]]; then
+            systemctl reload "$unit"
+        fi
         echo "$unit is active"
     done
     # shellcheck disable=SC2086

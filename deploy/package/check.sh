@@ -19,7 +19,7 @@ buildah=(buildah --root "$work/storage" --runroot "$work/run" --storage-driver v
 container=$("${buildah[@]}" from --quiet "docker-archive:$image")
 "${buildah[@]}" run --isolation chroot "$container" -- /usr/bin/bailiwick --version
 
-debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus bookworm "$system" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"} >/dev/null
+debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,procps bookworm "$system" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"} >/dev/null
 cp "$deb" "$system/root/bailiwick.deb"
 install -m 0755 "$here/check-booted.sh" "$system/root/check.sh"
 cat >"$system/etc/systemd/system/check.service" <<'END'

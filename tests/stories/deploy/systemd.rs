@@ -134,6 +134,30 @@ fn the_vaults_unit_does_not_hide_the_boot_id() -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Debian has `/bin/kill` in a package that a minimal system lacks.
+#[test]
+fn the_package_requires_the_program_that_reloads_a_unit() -> anyhow::Result<()> {
+    for unit in units()? {
+        let text = std::fs::read_to_string(&unit)?;
+        let mut reloads = text
+            .lines()
+            .filter_map(|line| line.strip_prefix("ExecReload="));
+        ensure!(
+            reloads.all(|command| command.starts_with("/bin/kill ")),
+            "{}",
+            unit.display()
+        );
+    }
+
+    let control = std::fs::read_to_string(shipped("package").join("debian/control"))?;
+    let required = control.lines().next().unwrap_or_default();
+    ensure!(
+        required.split(", ").any(|name| name == "procps"),
+        "{required}"
+    );
+    Ok(())
+}
+
 /// Control for the exposure tests: a unit without hardening scores above the limit.
 #[test]
 fn a_unit_without_hardening_is_seen() -> anyhow::Result<()> {
