@@ -139,6 +139,8 @@ pub enum Change {
     Posted(Box<Dispatch>),
     /// The e-mail with this id has come this far.
     Delivered(Digest, Delivery),
+    /// The mail system has refused the e-mail with this id for good, and has given this reason.
+    MailRefused(Digest, String),
     /// A clerk has taken note of the e-mails that have failed.
     FailuresNoted,
     /// This clerk has given the authority the passphrase.

@@ -123,6 +123,8 @@ struct Bridge<D> {
     desk: D,
     /// The last attempt to send, until the desk knows its result.
     attempt: Option<(Digest, Outcome)>,
+    /// The reason that the e-mail of that attempt was refused, if it was.
+    refusal: Option<String>,
     /// The reason that the last e-mail was deferred, if it was. The desk itself reports refused
     /// ones.
     sending_fault: Option<String>,
@@ -139,6 +141,7 @@ impl<D: Desk> Bridge<D> {
             options,
             desk,
             attempt: None,
+            refusal: None,
             sending_fault: None,
             maildir_fault: None,
             stuck: BTreeMap::new(),
@@ -169,6 +172,7 @@ impl<D: Desk> Bridge<D> {
         let others = self.sending_fault.iter().chain(&self.maildir_fault);
         Report {
             attempt: self.attempt,
+            refusal: self.refusal.clone(),
             faults: others
                 .cloned()
                 .chain(stuck)
@@ -192,6 +196,7 @@ impl<D: Desk> Bridge<D> {
         for _ in 0..BATCH {
             let next = self.desk.exchange(&self.report())?;
             let earlier = self.attempt.take();
+            self.refusal = None;
 
             // A mail system that hangs must not keep new orders from being read.
             let is_failing = matches!(earlier, Some((_, Outcome::Deferred)));
@@ -204,12 +209,16 @@ impl<D: Desk> Bridge<D> {
                 break;
             }
 
-            let (outcome, fault) = outgoing::send(&self.options, &mail);
+            let (outcome, reason) = outgoing::send(&self.options, &mail);
+            let fault = reason
+                .as_ref()
+                .map(|reason| format!("cannot send an e-mail: {reason}"));
             if let Some(fault) = &fault {
                 tracing::warn!("{fault}");
             }
 
             self.attempt = Some((mail.id, outcome));
+            self.refusal = reason.filter(|_| outcome == Outcome::Refused);
             self.sending_fault = fault.filter(|_| outcome == Outcome::Deferred);
         }
 

@@ -299,6 +299,7 @@ fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
         ("exit 0", Outcome::Deferred),
         ("exit 67", Outcome::Refused),
         ("exit 68", Outcome::Deferred),
+        ("exit 69", Outcome::Deferred),
         (save.as_str(), Outcome::Accepted),
     ] {
         let desk = NotingDesk::default();
@@ -323,6 +324,56 @@ fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
     unsafe_mail.subject += "\nBcc: thief@example.org";
     let (outcome, _) = outgoing::send(&options(folder.path(), &["true"]), &unsafe_mail);
     assert_eq!(outcome, Outcome::Refused);
+    Ok(())
+}
+
+#[test]
+fn a_final_reply_of_the_server_reaches_the_desk_at_once() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    for (code, label, reply, outcome) in [
+        (
+            69,
+            "server message",
+            "552 5.3.4 Error: too big",
+            Outcome::Refused,
+        ),
+        (
+            69,
+            "Nachricht des Servers",
+            "554-5.7.1 No ZIP files",
+            Outcome::Refused,
+        ),
+        (65, "server message", "550 No such user", Outcome::Refused),
+        (
+            69,
+            "server message",
+            "451 4.3.0 Queue: 550 waiting",
+            Outcome::Deferred,
+        ),
+        (
+            77,
+            "server message",
+            "535 5.7.8 Wrong password",
+            Outcome::Deferred,
+        ),
+    ] {
+        let desk = NotingDesk::default();
+        desk.outgoing.borrow_mut().push(letter());
+        let script = format!(
+            "echo 'msmtp: {label}: {reply}' >&2; echo 'msmtp: could not send mail' >&2; exit {code}"
+        );
+        let options = options(folder.path(), &["sh", "-c", &script, "sendmail"]);
+        Bridge::new(options, &desk).pass(Instant::now());
+
+        let report = desk.reports.borrow_mut().pop().context("a report")?;
+        assert_eq!(report.attempt, Some((OWN, outcome)), "{reply}");
+        if outcome == Outcome::Refused {
+            assert_eq!(report.refusal.as_deref(), Some(reply));
+        } else {
+            assert_eq!(report.refusal, None);
+            assert_eq!(report.faults, [format!("cannot send an e-mail: {reply}")]);
+        }
+    }
     Ok(())
 }
 

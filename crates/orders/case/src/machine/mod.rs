@@ -176,6 +176,7 @@ impl Work<'_> {
             Change::HoldsConfirmed => self.update(id, |case| case.confirm_holds_by = None),
             Change::Posted(dispatch) => self.post(id, *dispatch),
             Change::Delivered(mail, delivery) => self.advance(id, mail, delivery),
+            Change::MailRefused(mail, reason) => self.note_refusal(id, mail, &reason),
             Change::FailuresNoted => self.update(id, Case::note_failures),
             Change::PassphraseGiven(by) => self.update(id, |case| case.note_passphrase(by, now)),
             Change::Reviewed(findings, copies) => self.review(id, findings, copies),

@@ -64,6 +64,23 @@ impl Work<'_> {
         Ok(())
     }
 
+    /// Records that a waiting e-mail has failed, with the mail system's reason.
+    pub(super) fn note_refusal(
+        &mut self,
+        id: Digest,
+        mail: Digest,
+        reason: &str,
+    ) -> Result<(), Refused> {
+        self.update(id, |case| {
+            for dispatch in &mut case.mail.dispatches {
+                if dispatch.mail.id == mail && dispatch.is_waiting() {
+                    dispatch.mail.refusal = Some(reason.to_owned());
+                }
+            }
+        })?;
+        self.advance(id, mail, Delivery::Failed)
+    }
+
     /// Records that an e-mail has got as far as `delivery`, unless it has got further. The e-mail's
     /// own state is saved last, so that a crash leads to the same steps again.
     pub(super) fn advance(

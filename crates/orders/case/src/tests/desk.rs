@@ -161,6 +161,7 @@ pub(super) fn answer(id: Digest, requests: &[RequestKey], clerk: Name, at: Times
             by: Some(clerk),
             at,
             delivery: Delivery::Waiting,
+            refusal: None,
             changed_at: at,
         },
         subject: String::new(),

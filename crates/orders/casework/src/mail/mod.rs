@@ -99,6 +99,9 @@ pub struct SentMail {
     pub delivery: Delivery,
     /// The time at which `delivery` last changed.
     pub changed_at: Timestamp,
+    /// The mail system's reason, if it has refused the e-mail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
 }
 
 /// The content of an e-mail to an authority.

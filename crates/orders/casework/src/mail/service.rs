@@ -86,6 +86,9 @@ pub fn words(text: &str) -> String {
 pub struct Report {
     /// The id of the e-mail that the service got last, and the result of sending it.
     pub attempt: Option<(Digest, Outcome)>,
+    /// The mail system's reason, if it has refused that e-mail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
     /// The service's present faults.
     pub faults: Vec<String>,
 }

@@ -363,6 +363,7 @@ pub(crate) async fn send(
             by: Some(desk.caller.id.clone()),
             at: now,
             delivery: Delivery::Waiting,
+            refusal: None,
             changed_at: now,
         },
         subject: subject(

@@ -323,7 +323,10 @@ impl Mailroom {
             items.extend(case.open_failures().map(|failure| MailItem {
                 arrival: id,
                 kind: ItemKind::Failure,
-                title: failure.to.clone(),
+                title: match &failure.refusal {
+                    Some(reason) => format!("{}: {reason}", failure.to),
+                    None => failure.to.clone(),
+                },
                 at: failure.changed_at,
                 case: Some((id, !case.entries.is_empty())),
                 is_emergency: false,
@@ -442,6 +445,7 @@ fn acknowledgement(
             by: None,
             at: now,
             delivery: Delivery::Waiting,
+            refusal: None,
             changed_at: now,
         },
         subject: match &number {

@@ -82,11 +82,12 @@ impl Mailroom {
                     .retain(|announcement| announcement.id != id);
 
                 if let Some((case_id, _)) = self.find_dispatch(|dispatch| dispatch.mail.id == id) {
-                    let delivery = match outcome {
-                        Outcome::Accepted => Delivery::Sent,
-                        _ => Delivery::Failed,
+                    let change = match (outcome, report.refusal) {
+                        (Outcome::Accepted, _) => Change::Delivered(id, Delivery::Sent),
+                        (_, Some(reason)) => Change::MailRefused(id, reason),
+                        (_, None) => Change::Delivered(id, Delivery::Failed),
                     };
-                    self.advance(case_id, id, delivery, now)?;
+                    self.inbox.change(case_id, change, now)?;
                 }
             }
         }

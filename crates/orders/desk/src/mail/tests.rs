@@ -87,8 +87,15 @@ fn exchange(
     now: Timestamp,
 ) -> Option<Outgoing> {
     let faults = Vec::new();
-    room.exchange(Report { attempt, faults }, now)
-        .expect("a disk")
+    room.exchange(
+        Report {
+            attempt,
+            refusal: None,
+            faults,
+        },
+        now,
+    )
+    .expect("a disk")
 }
 
 fn send_all(room: &Mailroom) -> Vec<Outgoing> {
@@ -114,6 +121,7 @@ fn answer_mail(number: u8) -> Dispatch {
             by: "mila".parse().ok(),
             at: MONDAY,
             delivery: Delivery::Waiting,
+            refusal: None,
             changed_at: MONDAY,
         },
         subject: String::new(),
@@ -495,6 +503,32 @@ fn only_a_verified_authority_can_announce_an_emergency() -> io::Result<()> {
 }
 
 #[test]
+fn a_refused_answer_returns_to_the_clerk_with_the_servers_words() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let arrival = case(&room);
+    assert!(post_answer(&room, arrival, 1));
+
+    let report = Report {
+        attempt: Some((Digest([1; 32]), Outcome::Refused)),
+        refusal: Some("552 Too big".to_owned()),
+        faults: Vec::new(),
+    };
+    assert!(room.exchange(report, MONDAY)?.is_none());
+    assert!(delivery(&room, 1) == Delivery::Failed && !is_answered(&room));
+
+    drop(room);
+    let listed = open(&data).unsorted();
+    assert_eq!(listed[0].kind, ItemKind::Failure);
+    assert!(
+        listed[0].title.ends_with(": 552 Too big"),
+        "{}",
+        listed[0].title
+    );
+    Ok(())
+}
+
+#[test]
 fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
@@ -511,7 +545,14 @@ fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Re
 
     let faults = vec!["no sendmail".to_owned()];
     let attempt = None;
-    room.exchange(Report { attempt, faults }, MONDAY)?;
+    room.exchange(
+        Report {
+            attempt,
+            refusal: None,
+            faults,
+        },
+        MONDAY,
+    )?;
     assert_eq!(room.faults(Instant::now()), ["mail: no sendmail"]);
     assert!(room.faults(Instant::now() + MAX_SILENCE * 2)[0].contains("has not called"));
     Ok(())

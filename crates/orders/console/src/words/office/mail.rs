@@ -2,7 +2,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_casework::mail::messages::{MessageState, SenderCheck};
-use bailiwick_casework::mail::{Delivery, ItemKind, MailKind};
+use bailiwick_casework::mail::{Delivery, ItemKind, MailKind, SentMail};
 
 pub(crate) use crate::texts::case_mail::*;
 use crate::words::Text;
@@ -50,7 +50,16 @@ pub(crate) fn sent(language: Language, kind: MailKind, address: &str) -> String 
     }
 }
 
-pub(crate) fn delivery(delivery: Delivery) -> Text {
+/// Says how far an e-mail has got, with the mail system's reason if that has refused it.
+pub(crate) fn progress(language: Language, sent: &SentMail) -> String {
+    let state = language.of(delivery(sent.delivery));
+    match &sent.refusal {
+        Some(reason) => format!("{state} ({reason})"),
+        None => state.to_owned(),
+    }
+}
+
+fn delivery(delivery: Delivery) -> Text {
     match delivery {
         Delivery::Waiting => DELIVERY_WAITING,
         Delivery::Failed => DELIVERY_FAILED,

@@ -154,9 +154,9 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
     let sent = conversation.sent.iter().map(|sent| {
         let by = sent.by.as_ref().map(|by| format!(" ({by})"));
         let what = w::sent(language, sent.kind, &sent.to) + &by.unwrap_or_default();
-        let delivery = visit.say(w::delivery(sent.delivery));
+        let delivery = w::progress(language, sent);
         let note = if sent.changed_at.minute() == sent.at.minute() {
-            delivery.to_owned()
+            delivery
         } else {
             format!("{delivery}, {}", moments::at(language, sent.changed_at))
         };

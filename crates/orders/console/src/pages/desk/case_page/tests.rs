@@ -855,6 +855,7 @@ async fn an_answer_that_is_being_sent_is_not_offered_again() {
                 by: Some(name("ada")),
                 at: clock::now(),
                 delivery,
+                refusal: None,
                 changed_at: clock::now(),
             }],
             ..CaseMail::default()

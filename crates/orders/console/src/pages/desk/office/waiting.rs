@@ -211,7 +211,7 @@ pub(super) fn letter<'a>(
 pub(super) fn introduce_letter(visit: &Visit, sheet: &mut Sheet, stationery: &Stationery) {
     for sent in &stationery.sent {
         let what = mail::sent(visit.language, sent.kind, &sent.to);
-        let delivery = visit.say(mail::delivery(sent.delivery));
+        let delivery = mail::progress(visit.language, sent);
         let at = moments::at(visit.language, sent.at);
         sheet.text(format!("{at} · {what} · {delivery}"));
     }
