@@ -43,7 +43,7 @@ pub use draft::{Assumption, Draft, DraftError, Input, Missing, input};
 pub use error::ReadError;
 pub use fax::{Fax, FaxPage};
 pub use form::template::{Template, template};
-pub use mail::{Attachment, Mail, UnreadFormat};
+pub use mail::{Attachment, Mail, TextMark, UnreadFormat};
 pub use received::{
     Address, Aim, Authority, Contact, Data, Document, Doubt, Encryption, Identifier, Part,
     Received, Said,

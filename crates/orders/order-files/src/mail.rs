@@ -5,6 +5,7 @@
 mod arrival;
 mod format;
 mod html;
+mod marks;
 mod part;
 mod smime;
 mod tnef;
@@ -17,6 +18,7 @@ use mail_parser::Message;
 use serde::{Deserialize, Serialize};
 
 pub use self::format::UnreadFormat;
+pub use self::marks::TextMark;
 use self::part::Part;
 
 /// The maximum number of nested forwarded e-mails and signatures that are unpacked. Each holds a
@@ -42,7 +44,7 @@ pub struct Mail {
     /// The time at which the e-mail claims to have been sent.
     pub sent_at: Option<Timestamp>,
     /// The body, followed by the bodies of forwarded e-mails and by attached texts in character
-    /// sets that only the e-mail names. HTML is converted to plain text.
+    /// sets that only the e-mail names. HTML is converted to plain text with [`TextMark`]s.
     pub text: String,
     /// Up to 64 attachments and pictures, including those of forwarded e-mails.
     pub attachments: Vec<Attachment>,
@@ -128,6 +130,7 @@ impl Reader {
         let mut text = String::new();
 
         let mut known_words = BTreeSet::new();
+        let mut first_type = String::new();
         for child in children {
             if self.parts == MAX_PARTS || depth.multiparts > MAX_MULTIPART_DEPTH {
                 self.left_out += 1;
@@ -142,6 +145,11 @@ impl Reader {
             } else if text.is_empty() {
                 known_words = words(&more).take(MAX_WORDS).map(str::to_owned).collect();
                 text = more;
+                first_type = child.media_type;
+            } else if has_strokes(&more) {
+                // The plain alternative has lost the strokes, so it must not be read first.
+                text = format!("{more}\n--- {first_type}\n{text}");
+                first_type = child.media_type;
             } else if words(&more).any(|word| !known_words.contains(word)) {
                 // Alternatives should say the same, but the plain one can be a mere notice, or have
                 // the cells of a table run together.
@@ -231,6 +239,13 @@ fn paragraph(text: &str) -> String {
         "" => String::new(),
         text => format!("{text}\n"),
     }
+}
+
+/// Returns whether a text is struck out in parts, or may be.
+fn has_strokes(text: &str) -> bool {
+    [TextMark::StruckOut, TextMark::LostFormat]
+        .iter()
+        .any(|mark| text.contains(mark.start()))
 }
 
 /// Iterates over the words of a text, without the punctuation and the marks around them.
@@ -429,6 +444,15 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
             let mail = mixed(&[part.as_bytes()]);
             assert_eq!((mail.text.as_str(), names(&mail)), (expected, vec!["scan"]));
         }
+    }
+
+    #[test]
+    fn an_alternative_with_a_stroke_comes_before_the_plain_one() {
+        let mail = mixed(&[
+            b"Content-Type: multipart/alternative; boundary=a\n\n--a\n\nada bob\n\
+--a\nContent-Type: text/html\n\nada <s>bob</s>\n--a--",
+        ]);
+        assert_eq!(mail.text, "ada ⟦✗ bob⟧\n\n--- text/plain\nada bob\n");
     }
 
     #[test]

@@ -82,7 +82,7 @@ pub fn unpack(file: &[u8]) -> Option<Vec<u8>> {
 /// child fails, which is logged. Blocks until the child has ended.
 pub fn open_message(file: &[u8]) -> Option<(Option<Mail>, Vec<Attachment>)> {
     let question = [&[OPEN_MESSAGE][..], file].concat();
-    // Text can grow threefold in UTF-8, and an attached e-mail is listed along with its contents.
+    // Text grows by UTF-8 and by its marks, and an attached e-mail is listed along with its contents.
     let reply = ask(&question, 8 * file.len() + (64 << 10)).ok()?;
     let (mail, files): MessageAnswer = codec::decode_file(&reply).ok()?;
     let attachments = files.into_iter().map(|(name, contents)| Attachment {

@@ -21,7 +21,7 @@ use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_order_files::{Attachment, Fax, Mail, UnreadFormat, superseded};
+use bailiwick_order_files::{Attachment, Fax, Mail, TextMark, UnreadFormat, superseded};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use encoding_rs::WINDOWS_1252;
@@ -222,7 +222,7 @@ impl Item {
                 );
                 item.note = (mail.left_out > 0).then_some(visit.say(arrival::SHORTENED));
 
-                Some(Cow::Borrowed(mail.text.as_str()))
+                Some(Cow::Owned(explain_marks(visit, &mail.text)))
             }
             (None, Some((media_type, _))) => {
                 item.is_pdf = media_type == PDF;
@@ -249,6 +249,20 @@ impl Item {
         item.text = text.map(|text| text.chars().take(MAX_TEXT_CHARS).collect());
         item
     }
+}
+
+/// Replaces the signs of each mark in an e-mail's text with words.
+fn explain_marks(visit: &Visit, text: &str) -> String {
+    TextMark::ALL
+        .into_iter()
+        .fold(text.to_owned(), |text, mark| {
+            let words = visit.say(match mark {
+                TextMark::StruckOut => words::mail::STRUCK_OUT,
+                TextMark::Hidden => words::mail::HIDDEN,
+                TextMark::LostFormat => words::mail::LOST_FORMAT,
+            });
+            text.replace(mark.start(), &format!("{}{words}", TextMark::BEGIN))
+        })
 }
 
 /// Calls each file without a name `word`. If there are several, they are numbered in the order in

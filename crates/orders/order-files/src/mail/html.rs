@@ -1,8 +1,20 @@
-//! Converts the HTML of an e-mail to plain text, in which cells and blocks stay apart.
+//! Converts the HTML of an e-mail to plain text, in which cells and blocks stay apart, and which
+//! keeps strokes, the numbers of lists, quotations and ticks.
 //!
-//! An IP address that runs into the next cell would read as a different address.
+//! An IP address that runs into the next cell would read as a different address, and an account
+//! without its stroke would read as ordered.
+
+mod elements;
+mod list;
+mod strokes;
+mod tag;
 
 use mail_parser::decoders::html::add_html_token;
+
+use self::elements::Elements;
+use self::strokes::Strokes;
+use self::tag::{Tag, declares, tag_length};
+use crate::TextMark;
 
 /// The elements that a browser puts on lines of their own, apart from tables.
 const BLOCKS: &str = "address article aside blockquote body button caption center dd details dialog dir div dl dt \
@@ -12,13 +24,15 @@ const BLOCKS: &str = "address article aside blockquote body button caption cente
 const HIDDEN: [&str; 4] = ["script", "style", "template", "title"];
 /// The length of the longest character reference, such as `&amp;`.
 const MAX_REFERENCE_BYTES: usize = 34;
+/// The maximum number of quotations and of lists by which a line is indented.
+const MAX_INDENT: usize = 4;
 
 /// Returns the text of an HTML document. Each row of a table is a line, with `|` between its cells.
 /// A link's address follows its text, which may name another one.
 pub(super) fn to_text(html: &str) -> String {
     let lower = html.to_ascii_lowercase();
     let after = |from: usize, end: &str| lower[from..].find(end).map(|at| from + at + end.len());
-    let mut writer = Writer::default();
+    let mut writer = Writer::new(Strokes::read(&lower));
     let mut at = 0;
     while let Some(inside) = after(at, "<") {
         writer.write(&html[at..inside - 1]);
@@ -31,23 +45,13 @@ pub(super) fn to_text(html: &str) -> String {
             writer.write("<");
             inside
         } else if let Some(length) = tag_length(rest) {
-            let tag = &rest[..length];
-            let mut words =
-                tag.split(|character: char| character.is_ascii_whitespace() || character == '/');
-            let name = words.find(|word| !word.is_empty()).unwrap_or_default();
-
-            let opens = !tag.starts_with('/');
-            if opens && HIDDEN.contains(&name) && !tag.ends_with('/') {
-                after(inside, &format!("</{name}"))
+            let tag = Tag::new(&html[inside..inside + length], &rest[..length]);
+            if tag.opens && HIDDEN.contains(&tag.name) && !tag.text.ends_with('/') {
+                after(inside, &format!("</{}", tag.name))
                     .and_then(|end| after(end, ">"))
                     .unwrap_or(html.len())
             } else {
-                if name == "a" {
-                    writer.end_link();
-                    let address = link_address(&html[inside..inside + length]).filter(|_| opens);
-                    writer.link = address.map(|address| (writer.text.len(), address.to_owned()));
-                }
-                writer.tag(name, opens, is_styled_as_box(tag));
+                writer.tag(&tag);
                 inside + length + 1
             }
         } else {
@@ -57,110 +61,100 @@ pub(super) fn to_text(html: &str) -> String {
     }
 
     writer.write(&html[at..]);
-    writer.end_link();
-    writer.text
-}
-
-/// Returns the value of a tag's first `href`, unless it points into the document itself.
-fn link_address(tag: &str) -> Option<&str> {
-    let is_gap = |letter: char| letter.is_ascii_whitespace() || letter == '/';
-    let mut rest = tag;
-    while !rest.is_empty() {
-        let name_end = rest.find(|letter| is_gap(letter) || letter == '=');
-        let (name, after) = rest.split_at(name_end.unwrap_or(rest.len()));
-        rest = after;
-
-        if let Some(value) = after.trim_ascii_start().strip_prefix('=') {
-            let value = value.trim_ascii_start();
-            let (value, after) = match value.chars().next() {
-                Some(quote @ ('"' | '\'')) => value[1..].split_once(quote)?,
-                _ => value
-                    .split_once(|letter: char| letter.is_ascii_whitespace())
-                    .unwrap_or((value, "")),
-            };
-
-            if name.eq_ignore_ascii_case("href") {
-                let address = value.trim();
-                return (!address.is_empty() && !address.starts_with('#')).then_some(address);
-            }
-
-            rest = after;
-        }
-
-        rest = rest.trim_start_matches(is_gap);
-    }
-
-    None
-}
-
-/// Returns the position of the `>` that ends a tag. One in a quoted value does not.
-fn tag_length(tag: &str) -> Option<usize> {
-    let mut quote = None;
-    let mut previous = b' ';
-    tag.bytes().position(|byte| {
-        if quote == Some(byte) {
-            quote = None;
-        } else if quote.is_none() && previous == b'=' && matches!(byte, b'"' | b'\'') {
-            quote = Some(byte);
-        }
-        if !byte.is_ascii_whitespace() {
-            previous = byte;
-        }
-        quote.is_none() && byte == b'>'
-    })
-}
-
-/// Returns whether a tag's style sets its element apart from the text around it.
-fn is_styled_as_box(tag: &str) -> bool {
-    tag.split("display:").skip(1).any(|value| {
-        let value = value.trim_start();
-        ["block", "flex", "grid", "inline-", "list-item", "table"]
-            .iter()
-            .any(|kind| value.starts_with(kind))
-    })
+    writer.finish()
 }
 
 /// Builds the text. A separator is only written when more text follows it.
-#[derive(Default)]
-struct Writer {
+struct Writer<'a> {
     text: String,
+    elements: Elements<'a>,
     separator: Option<char>,
+    /// The mark that the text has begun, and not yet ended.
+    mark: Option<TextMark>,
+    /// The marker of a list item that has no text yet.
+    marker: String,
     /// Whether the current row of a table has a cell.
     row_has_cell: bool,
     /// Whether the current cell has no text yet, so that a block in it needs no new line.
     is_cell_empty: bool,
     /// Whether whitespace is kept as it is.
     is_preformatted: bool,
-    /// The open `span` elements, with `true` for each that is styled as a box.
-    spans: Vec<bool>,
     /// The position at which the text of the open link begins, and its address.
-    link: Option<(usize, String)>,
+    link: Option<(usize, &'a str)>,
 }
 
-impl Writer {
+impl<'a> Writer<'a> {
+    fn new(strokes: Strokes) -> Self {
+        Self {
+            text: String::new(),
+            elements: Elements::new(strokes),
+            separator: None,
+            mark: None,
+            marker: String::new(),
+            row_has_cell: false,
+            is_cell_empty: false,
+            is_preformatted: false,
+            link: None,
+        }
+    }
+
+    fn finish(mut self) -> String {
+        self.end_link();
+        self.end_mark();
+        if self.elements.has_lost_format {
+            let line = format!("{}{}\n", TextMark::LostFormat.start(), TextMark::END);
+            self.text.insert_str(0, &line);
+        }
+        self.text
+    }
+
     /// Writes the address of the open link, unless that is the link's text.
     fn end_link(&mut self) {
         let Some((start, address)) = self.link.take() else {
             return;
         };
         let shown = self.text[start..].trim();
-        if shown != address.strip_prefix("mailto:").unwrap_or(&address) {
+        if shown != address.strip_prefix("mailto:").unwrap_or(address) {
             let separator = self.separator.take();
             self.write(&format!(" <{address}>"));
             self.separator = separator;
         }
     }
 
-    fn tag(&mut self, name: &str, opens: bool, mut is_box: bool) {
-        match name {
-            "pre" => self.is_preformatted = opens,
-            "span" if opens => self.spans.push(is_box),
-            "span" => is_box = self.spans.pop().unwrap_or_default(),
-            _ => {}
+    fn end_mark(&mut self) {
+        if self.mark.take().is_some() {
+            self.text.push(TextMark::END);
         }
+    }
+
+    fn tag(&mut self, tag: &Tag<'a>) {
+        let Tag { name, opens, .. } = *tag;
+        if name == "a" {
+            self.end_link();
+            self.link = tag
+                .attribute("href")
+                .filter(|address| opens && !address.is_empty() && !address.starts_with('#'))
+                .map(|address| (self.text.len(), address));
+        }
+
+        // The number of a footnote must not become a digit of the value before or after it.
+        let is_shifted =
+            |element, word| name == element || declares(tag.style, "vertical-align", word);
+        let shift = [("sup", "super", "^"), ("sub", "sub", "↓")]
+            .into_iter()
+            .find(|(element, word, _)| opens && is_shifted(*element, *word));
+        let is_block = BLOCKS.split(' ').any(|block| block == name);
+        let is_apart = if opens {
+            let is_box = tag.is_box();
+            self.elements.open(tag, is_block, is_box || shift.is_some());
+            is_box
+        } else {
+            self.elements.close(name)
+        };
 
         match name {
             "td" | "th" if opens => {
+                self.end_mark();
                 if self.row_has_cell {
                     self.text.push_str(" | ");
                 } else {
@@ -172,14 +166,38 @@ impl Writer {
                 self.row_has_cell &= matches!(name, "td" | "th");
                 (self.separator, self.is_cell_empty) = (Some('\n'), false);
             }
-            "br" => self.text.push('\n'),
-            // The number of a footnote must not become a digit of the value before it.
-            "sup" if opens => self.write("^"),
+            "br" => {
+                self.end_mark();
+                self.text.push('\n');
+            }
             _ if self.is_cell_empty => {}
-            _ if BLOCKS.split(' ').any(|block| block == name) => self.separator = Some('\n'),
-            _ if is_box || name == "img" => self.separator = self.separator.or(Some(' ')),
+            _ if is_block => self.separator = Some('\n'),
+            _ if is_apart || name == "img" => self.separator = self.separator.or(Some(' ')),
             _ => {}
         }
+
+        match name {
+            "pre" => self.is_preformatted = opens,
+            "li" if opens => self.marker = self.elements.next_marker(tag),
+            "li" | "ol" | "ul" => self.marker.clear(),
+            "input" if opens => self.write_input(tag),
+            _ => {}
+        }
+        if let Some((.., sign)) = shift {
+            self.write(sign);
+        }
+    }
+
+    /// Writes whether a form's box is ticked, or the text in its field.
+    fn write_input(&mut self, tag: &Tag<'_>) {
+        let kind = tag.attribute("type").unwrap_or_default();
+        let shown = match kind.to_ascii_lowercase().as_str() {
+            "checkbox" | "radio" if tag.attribute("checked").is_some() => "☒",
+            "checkbox" | "radio" => "☐",
+            "hidden" | "password" => return,
+            _ => tag.attribute("value").unwrap_or_default(),
+        };
+        self.write(&format!(" {shown} "));
     }
 
     /// Writes a separator, unless the text is already separated.
@@ -189,16 +207,39 @@ impl Writer {
         }
     }
 
+    /// Writes what must stand before the next character: a separator, the start of a line, and a
+    /// change of the mark.
+    fn prepare(&mut self) {
+        let format = self.elements.format();
+        if self.mark != format.mark || self.separator == Some('\n') || !self.marker.is_empty() {
+            self.end_mark();
+        }
+        if let Some(separator) = self.separator.take() {
+            self.separate(separator);
+        }
+
+        if self.text.is_empty() || self.text.ends_with('\n') {
+            self.text += &"> ".repeat(format.quotes.min(MAX_INDENT));
+            self.text += &"  ".repeat(format.lists.saturating_sub(1).min(MAX_INDENT));
+        }
+        self.text += &std::mem::take(&mut self.marker);
+        if let (None, Some(mark)) = (self.mark, format.mark) {
+            self.text += mark.start();
+            self.mark = Some(mark);
+        }
+        self.is_cell_empty = false;
+    }
+
     fn write(&mut self, mut text: &str) {
         while let Some(first) = text.chars().next() {
             let mut length = first.len_utf8();
             if first.is_ascii_whitespace() && !self.is_preformatted {
                 self.separator = self.separator.or(Some(' '));
+            } else if matches!(first, '\r' | '\n') {
+                self.end_mark();
+                self.text.push(first);
             } else {
-                if let Some(separator) = self.separator.take() {
-                    self.separate(separator);
-                }
-                self.is_cell_empty = false;
+                self.prepare();
                 length = reference_length(text).unwrap_or(length);
                 add_html_token(&mut self.text, &text.as_bytes()[..length], false);
             }
@@ -277,5 +318,94 @@ mod tests {
     fn only_the_text_is_shown() {
         let html = "<!doctype html><style type=a>p>b{}</style>M&uuml;ller &#38; ä < b &c; &ü <a";
         assert_eq!(to_text(html), "Müller & ä < b &c; &ü <a");
+    }
+
+    #[test]
+    fn a_stroke_is_kept_in_every_form() {
+        for html in [
+            "a <s>b</s> c",
+            "a <STRIKE>b</STRIKE> c",
+            "a <del><b>b</b></del> c",
+            "a <span style='color: red; TEXT-DECORATION : underline line-through'>b</span> c",
+            "a <font style=text-decoration-line:line-through!important><span>b</span></font> c",
+            "<style><!-- /* } */ span.msoDel\n{text-decoration:line-through} --></style>\
+             <span>a</span> <span class='x msoDel'>b</span> <i class=msoDel>c</i>",
+            "<i>a</i> <u id=old><i>b</i></u> c<style>p, #old > i {text-decoration: line-through}</style>",
+            "a <b><s></b>b</s> c",
+        ] {
+            assert_eq!(to_text(html), "a ⟦✗ b⟧ c", "{html}");
+        }
+    }
+
+    #[test]
+    fn a_mark_covers_each_line_of_its_element_and_no_other() {
+        let struck = "style='text-decoration:line-through'";
+        for (html, expected) in [
+            (
+                "anton-<del>17</del><ins>18</ins>".to_owned(),
+                "anton-⟦✗ 17⟧18",
+            ),
+            ("<s>a b<br>c</s>".to_owned(), "⟦✗ a b⟧\n⟦✗ c⟧"),
+            ("<p><s>a</p><p>b</s> c".to_owned(), "⟦✗ a⟧\n⟦✗ b⟧ c"),
+            ("<pre><s>a\nb</s></pre>".to_owned(), "⟦✗ a⟧\n⟦✗ b⟧"),
+            (format!("<p {struck}>a<p>b"), "⟦✗ a⟧\nb"),
+            (format!("<ol><li {struck}>a<li>b</ol>"), "1. ⟦✗ a⟧\n2. b"),
+            (
+                format!("<table><tr {struck}><td>a<td>b<tr><td><s>c<td>d"),
+                "⟦✗ a⟧ | ⟦✗ b⟧\n⟦✗ c⟧ | d",
+            ),
+            (
+                "a<div style='display: none'>b</div><p hidden>c</p>d".to_owned(),
+                "a\n⟦∅ b⟧\n⟦∅ c⟧\nd",
+            ),
+            (
+                "<i title='text-decoration:line-through'>a</i>".to_owned(),
+                "a",
+            ),
+        ] {
+            assert_eq!(to_text(&html), expected, "{html}");
+        }
+    }
+
+    #[test]
+    fn lists_quotations_and_ticks_keep_their_signs() {
+        for (html, expected) in [
+            (
+                "<ol start=3><li><p>a<li value=7>b<li></li><li>c</ol>d",
+                "3. a\n7. b\n9. c\nd",
+            ),
+            (
+                "<ol type=I><li>x<ol type=a start=26><li>y<li>z</ol><li>w</ol>",
+                "I. x\n  z. y\n  aa. z\nII. w",
+            ),
+            (
+                "<ol start=14 reversed style='list-style-type: lower-roman'><li>a<li>b",
+                "xiv. a\nxiii. b",
+            ),
+            (
+                "<ul><li>a</ul><ul style='list-style:none'><li>b</ul>",
+                "• a\nb",
+            ),
+            ("No.<blockquote>a<br>b</blockquote>c", "No.\n> a\n> b\nc"),
+            (
+                "<input type=checkbox checked>a<input type=radio>b<input value=7>",
+                "☒ a ☐ b 7",
+            ),
+            ("<sup>1</sup>203.0.113.6<sub>2</sub>", "^1 203.0.113.6↓2"),
+            ("6<span style='vertical-align:super'>1</span>", "6^1"),
+        ] {
+            assert_eq!(to_text(html), expected, "{html}");
+        }
+    }
+
+    #[test]
+    fn the_text_says_if_it_may_lack_a_stroke_or_a_number() {
+        for html in [
+            "<style>li:nth-child(2) {text-decoration: line-through}</style>a".to_owned(),
+            "<ol reversed><li>a</ol>".to_owned(),
+            format!("{}<s>a", "<div>".repeat(1000)),
+        ] {
+            assert_eq!(to_text(&html), "⟦?⟧\na", "{html}");
+        }
     }
 }

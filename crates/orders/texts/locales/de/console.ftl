@@ -1469,6 +1469,9 @@ question-earlier-numbers = Eine Anordnung ohne Zeitraum erhält nur die aktuelle
 ## mailed_file: The texts for files that arrive by e-mail.
 
 mailed_file-encrypted = Diese Datei ist verschlüsselt. Öffnen Sie sie mit dem E-Mail-Programm, das den Schlüssel hat, und speichern Sie den Inhalt.
+mailed_file-struck-out = GESTRICHEN:{" "}
+mailed_file-hidden = VERBORGEN:{" "}
+mailed_file-lost-format = In diesem Text können Streichungen oder die Nummern einer Liste fehlen. Laden Sie die E-Mail herunter, und lesen Sie sie in einem E-Mail-Programm.
 mailed_file-not-opened = Diese Datei konnte nicht geöffnet werden, daher werden etwaige Dateien darin nicht angezeigt. Laden Sie die Seite neu, oder laden Sie die Datei zum Lesen herunter.
 mailed_file-page = Faxseite
 mailed_file-damaged-page = Diese Seite ist beschädigt, daher fehlen Teile oder sind falsch. Bitten Sie den Absender um eine neue Kopie, wenn es auf sie ankommt.

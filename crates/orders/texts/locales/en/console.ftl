@@ -1823,6 +1823,9 @@ question-earlier-numbers = An order without a period gets only the current phone
 ## mailed_file: The texts for files that arrive by e-mail.
 
 mailed_file-encrypted = This file is encrypted. Open it with the mail program that has the key, and save what it contains.
+mailed_file-struck-out = STRUCK OUT:{" "}
+mailed_file-hidden = HIDDEN:{" "}
+mailed_file-lost-format = This text may lack strokes or the numbers of a list. Download the e-mail, and read it in a mail program.
 mailed_file-not-opened = This file could not be opened, so any files within it are not shown. Load the page again, or download the file to read it.
 mailed_file-page = Fax page
 mailed_file-damaged-page = This page is damaged, so parts of it are missing or wrong. Ask the sender for a new copy if they matter.

@@ -1465,6 +1465,9 @@ question-earlier-numbers = Une injonction sans période n'obtient que le numéro
 ## mailed_file: The texts for files that arrive by e-mail.
 
 mailed_file-encrypted = Ce fichier est chiffré. Ouvrez-le avec le logiciel de messagerie qui détient la clé, et enregistrez son contenu.
+mailed_file-struck-out = BARRÉ :{" "}
+mailed_file-hidden = MASQUÉ :{" "}
+mailed_file-lost-format = Des ratures ou les numéros d'une liste peuvent manquer dans ce texte. Téléchargez l'e-mail, et lisez-le dans un logiciel de messagerie.
 mailed_file-not-opened = Ce fichier n'a pas pu être ouvert, et les fichiers qu'il peut contenir ne sont donc pas affichés. Rechargez la page, ou téléchargez le fichier pour le lire.
 mailed_file-page = Télécopie, page
 mailed_file-damaged-page = Cette page est endommagée, et certaines parties manquent ou sont fausses. Si elles comptent, demandez une nouvelle copie à l'expéditeur.

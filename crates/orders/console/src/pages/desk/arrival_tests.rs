@@ -471,6 +471,20 @@ async fn an_order_that_asks_for_too_much_has_one_verdict_with_the_limit() {
 }
 
 #[tokio::test]
+async fn an_account_that_is_struck_out_is_marked_in_the_readers_language() {
+    let world = World::at(&desk(""));
+    let mila = world.cookie();
+    let mail = b"From: a@example.org\nContent-Type: text/html\n\nanton-17<br><s>berta-23</s>";
+    let (order, _) = dropped(&world, &[mail], &mila).await;
+    for (language, words) in [("en", "STRUCK OUT"), ("de", "GESTRICHEN")] {
+        let cookie = format!("{mila}; language={language}");
+        let frame = world.get(&format!("{order}/original"), &cookie).await;
+        let expected = format!("anton-17\n⟦{words}: berta-23⟧");
+        assert!(frame.text.contains(&expected), "{}", frame.text);
+    }
+}
+
+#[tokio::test]
 async fn no_original_is_served_as_a_page() {
     let world = World::at(&desk(""));
     let mila = world.cookie();
