@@ -3,6 +3,7 @@
 //! ```text
 //! 203.0.113.70, Port 52002, 21:14:50 MEZ
 //! IP 203.0.113.70:52002 am 01.12.2026 um 21:14:50 Uhr (MEZ)
+//! 203.0.113.70 on 2026-12-01 at 3:14:50.123 PM EST
 //! 2001:db8::1 le 01/12/2026 à 21h14 UTC+1, port 443
 //! ```
 //! Every word must be understood. [`read_target`] reads all other lines.
@@ -17,13 +18,12 @@ use crate::time_zone::Zone;
 
 const DAY_SECONDS: u64 = 86_400;
 /// Words that label the parts of a line.
-const FILLERS: [&str; 15] = [
+const FILLERS: [&str; 14] = [
     "ip",
     "ip-adresse",
     "adresse",
     "address",
     "source",
-    "am",
     "um",
     "uhr",
     "on",
@@ -178,26 +178,38 @@ fn number_before_remark(text: &str, forum: Option<Jurisdiction>) -> Option<Readi
 fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine> {
     let text = text.to_lowercase();
     let is_filler = |word: &&str| FILLERS.contains(&word.trim_end_matches(':'));
-    let all_words: Vec<&str> = text
+    let mut words = text
         .split(|sign: char| sign.is_whitespace() || matches!(sign, ',' | ';' | '(' | ')'))
-        .collect();
+        .filter(|word| !word.is_empty())
+        .peekable();
+    while words.next_if(is_filler).is_some() {}
 
-    // After 12:14, "am" may be the German word before a date, or mean just after midnight.
-    if all_words
-        .windows(2)
-        .any(|pair| pair[0].starts_with("12:") && pair[1] == "am")
-    {
-        return None;
-    }
-
-    let mut words = all_words.into_iter().filter(|word| !is_filler(word));
     let mut target = words.next()?.to_owned();
     let mut day = None;
     let mut clock = None;
     let mut zone = String::new();
+    let mut half = None;
+    let mut follows_clock = false;
     while let Some(mut word) = words.next() {
+        let is_after_clock = std::mem::take(&mut follows_clock);
+        if is_filler(&word) {
+            continue;
+        }
         if matches!(word.trim_end_matches(':'), "port" | "quellport") {
-            target = format!("{target} port {}", words.next()?);
+            target = format!("{target} port {}", words.find(|word| !is_filler(word))?);
+            continue;
+        }
+
+        // In German, "am" stands before a date. Between 12:14 and a date, it may mean either.
+        let is_date = |next: &&str| next.split('t').next().and_then(parse_date).is_some();
+        if word == "am" && words.peek().is_some_and(is_date) {
+            if is_after_clock
+                && clock
+                    .as_ref()
+                    .is_some_and(|time: &TimeOfDay| time.hour() == 12)
+            {
+                return None;
+            }
             continue;
         }
 
@@ -213,10 +225,15 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
             && let Some((time, rest)) = parse_clock(word)
         {
             clock = Some(time);
+            follows_clock = rest.is_empty();
             word = rest;
         }
 
-        zone.push_str(word);
+        match word {
+            "am" | "a.m." | "a.m" if half.is_none() => half = Some(HalfOfDay::BeforeNoon),
+            "pm" | "p.m." | "p.m" if half.is_none() => half = Some(HalfOfDay::AfterNoon),
+            _ => zone.push_str(word),
+        }
     }
 
     let reading = match target.parse::<std::net::IpAddr>() {
@@ -236,7 +253,7 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     let TimeOfDay {
         since_midnight,
         is_whole_minute,
-    } = clock?;
+    } = clock?.within(half)?;
     let time = Some(LineTime {
         day: day.map(|[day_first, _]| day_first),
         readings: day.filter(|[day_first, month_first]| day_first != month_first),
@@ -271,8 +288,32 @@ struct TimeOfDay {
     is_whole_minute: bool,
 }
 
-/// Parses `21:14`, `21:14:50` or `21h14` at the start of a word. Returns the time and the rest of
-/// the word.
+impl TimeOfDay {
+    fn hour(&self) -> u64 {
+        self.since_midnight.as_secs() / 3600
+    }
+
+    /// Applies AM or PM. Returns `None` if the hour contradicts it.
+    fn within(mut self, half: Option<HalfOfDay>) -> Option<Self> {
+        match (half, self.hour()) {
+            (Some(HalfOfDay::BeforeNoon), 13..) | (Some(HalfOfDay::AfterNoon), 0) => return None,
+            (Some(HalfOfDay::BeforeNoon), 12) => self.since_midnight -= Duration::from_hours(12),
+            (Some(HalfOfDay::AfterNoon), 1..12) => self.since_midnight += Duration::from_hours(12),
+            _ => {}
+        }
+        Some(self)
+    }
+}
+
+/// The meaning of AM or PM.
+#[derive(Clone, Copy)]
+enum HalfOfDay {
+    BeforeNoon,
+    AfterNoon,
+}
+
+/// Parses `21:14`, `21:14:50`, `21:14:50.123` or `21h14` at the start of a word. Returns the time
+/// and the rest of the word. A fraction belongs to its second, because records have no finer times.
 fn parse_clock(word: &str) -> Option<(TimeOfDay, &str)> {
     let end = word.find(|sign: char| !sign.is_ascii_digit() && !matches!(sign, ':' | 'h'));
     let (clock, rest) = word.split_at(end.unwrap_or(word.len()));
@@ -287,6 +328,14 @@ fn parse_clock(word: &str) -> Option<(TimeOfDay, &str)> {
     let time_of_day = TimeOfDay {
         since_midnight: time.since(Timestamp(0)),
         is_whole_minute: parts.len() == 2,
+    };
+
+    let is_digit = |sign: char| sign.is_ascii_digit();
+    let rest = match rest.strip_prefix('.') {
+        Some(fraction) if parts.len() == 3 && fraction.starts_with(is_digit) => {
+            fraction.trim_start_matches(is_digit)
+        }
+        _ => rest,
     };
     Some((time_of_day, rest))
 }
@@ -325,6 +374,29 @@ mod tests {
             assert_eq!(line.reading, Reading::Address { address, port }, "{text}");
             let instant = line.time.expect(text).instant(None, period);
             assert_eq!(instant, Ok(at("12-01T20:14:50")), "{text}");
+        }
+    }
+
+    #[test]
+    fn halves_of_the_day_and_fractions_are_read() {
+        for (time, expected) in [
+            ("on 2026-12-01 at 2:14:50 PM EST", "19:14:50"),
+            ("2026-12-01 2:14:50pm UTC", "14:14:50"),
+            ("2:14 p.m. (UTC) on 2026-12-01", "14:14:00"),
+            ("2026-12-01 12:34:29 AM UTC", "00:34:29"),
+            ("12:34:29 a.m. 2026-12-01 UTC", "00:34:29"),
+            ("2026-12-01 12:34:29 PM UTC", "12:34:29"),
+            ("2026-12-01 14:14:50 PM UTC", "14:14:50"),
+            ("9:14:50 AM 2026-12-01 UTC", "09:14:50"),
+            ("um 12:14:50 Uhr am 01.12.2026 UTC", "12:14:50"),
+            ("21:14:50 am 01.12.2026 UTC", "21:14:50"),
+            ("2026-12-01T20:14:50.999Z", "20:14:50"),
+            ("2026-12-01T15:14:50.123456-05:00", "20:14:50"),
+            ("2026-12-01 8:14:50.5 PM UTC", "20:14:50"),
+        ] {
+            let line_time = read(&format!("203.0.113.70 {time}")).time.expect(time);
+            let expected = at(&format!("12-01T{expected}"));
+            assert_eq!(line_time.instant(None, None), Ok(expected), "{time}");
         }
     }
 
@@ -387,8 +459,11 @@ mod tests {
         }
 
         for text in [
-            "203.0.113.70, 9:14 pm EST",
-            "203.0.113.70, 12:14 am EST",
+            "203.0.113.70, 21:14 am EST",
+            "203.0.113.70, 0:14 pm EST",
+            "203.0.113.70, 9:14 am pm EST",
+            "203.0.113.70, 12:14 am 01.12.2026 MEZ",
+            "203.0.113.70, 21:14.5 MEZ",
             "203.0.113.70, 25:14 MEZ",
             "203.0.113.70, 21:14 - 21:20 MEZ",
             "203.0.113.70, 01.12.26 21:14 MEZ",

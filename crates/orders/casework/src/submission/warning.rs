@@ -28,7 +28,7 @@ pub enum Warning {
     #[error(
         "subjects that were entered as account ids, but look like phone numbers or IP addresses: {0}. If they are no \
          account ids, do not answer that you hold no data: enter a search, with each number in international form \
-         (+49 171 3920077) and each address without its port or leading zeros"
+         (+49 171 3920077) and each address without leading zeros. Put ports and times into scope.connections"
     )]
     DoubtfulAccounts(usize),
     /// The audit log has a new origin, and the order may be older than its first request, which has

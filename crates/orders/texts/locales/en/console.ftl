@@ -106,13 +106,13 @@ arrival-read-as-address = { $typed } was read as the IP address { $subject }. Wi
 arrival-read-with-port = { $typed } was read as the IP address { $subject } with the port { $port }. Users of other ports will not be named.
 
 # Values: $typed, $subject
-arrival-account-or-address = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, type only that address and its port, if it names one: { $subject }, Port 12345.
+arrival-account-or-address = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, keep the port, date, time and zone that it gives, and type them in this form, with one line for each time: { $subject }, Port 12345, 31.12.2026 21:14:50 CET.
 
 # Values: $typed, $subject
 arrival-read-as-account = { $typed } was read as the account id { $subject }.
 
 # Values: $typed, $subject
-arrival-account-or-candidate = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, type that instead.
+arrival-account-or-candidate = Is { $typed } an account id? Then type it in double quotes. If the order means { $subject }, type that instead. Put any further number on a line of its own, and enter any date or time as the period.
 
 # Values: $typed
 arrival-account-or-number = Is { $typed } an account id? Then type it in double quotes. If it is a phone number or an IP address, check its digits, and begin a number with + and its country code.

@@ -254,7 +254,7 @@ async fn the_page_reads_a_national_number_and_asks_about_bare_digits() {
         ),
         (
             "203.0.113.60, Port 43210, abends",
-            "type only that address and its port",
+            "keep the port, date, time and zone that it gives",
             None,
         ),
         ("01713920077", "If the order means +491713920077", None),
