@@ -35,8 +35,10 @@ pub(crate) enum PageError {
     NoValidation,
     /// The typed text cannot be the id of a validating authority.
     NoValidator,
-    /// The uploaded files exceed the console's limits.
+    /// The uploaded files have too many bytes.
     TooLarge,
+    /// More files were uploaded than an order may have.
+    TooManyFiles,
     /// The form was submitted from another site.
     Foreign,
     /// The request's host name is not the console's.
@@ -64,7 +66,7 @@ impl PageError {
             Self::NotFound => StatusCode::NOT_FOUND,
             Self::Malformed => StatusCode::BAD_REQUEST,
             Self::NoValidation | Self::NoValidator => StatusCode::UNPROCESSABLE_ENTITY,
-            Self::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            Self::TooLarge | Self::TooManyFiles => StatusCode::PAYLOAD_TOO_LARGE,
             Self::OtherName => StatusCode::MISDIRECTED_REQUEST,
             Self::NotAllowed => StatusCode::FORBIDDEN,
         }

@@ -46,6 +46,7 @@ fn texts_of(page_error: &PageError) -> (Text, Text) {
         PageError::NoValidator => (NO_VALIDATOR_TITLE, NO_VALIDATOR_ADVICE),
         PageError::NoValidation => (NO_VALIDATION_TITLE, NO_VALIDATION_ADVICE),
         PageError::TooLarge => (TOO_LARGE_TITLE, TOO_LARGE_ADVICE),
+        PageError::TooManyFiles => (TOO_MANY_FILES_TITLE, TOO_MANY_FILES_ADVICE),
         PageError::Foreign => (FOREIGN_TITLE, FOREIGN_ADVICE),
         PageError::OtherName => (OTHER_NAME_TITLE, OTHER_NAME_ADVICE),
         PageError::NotAllowed => (NOT_ALLOWED_TITLE, NOT_ALLOWED_ADVICE),

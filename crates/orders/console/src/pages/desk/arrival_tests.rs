@@ -485,6 +485,17 @@ async fn an_account_that_is_struck_out_is_marked_in_the_readers_language() {
 }
 
 #[tokio::test]
+async fn too_many_files_are_refused_with_their_own_limit() {
+    let limit = bailiwick_envelope::order::ATTACHMENTS;
+    let world = World::at(&desk(""));
+    let page = world
+        .drop("/orders", &vec![SCAN; limit + 1], &world.cookie())
+        .await;
+    assert_eq!(page.status, 413);
+    assert_says(&page, &[&format!("up to {limit} files")]);
+}
+
+#[tokio::test]
 async fn no_original_is_served_as_a_page() {
     let world = World::at(&desk(""));
     let mila = world.cookie();

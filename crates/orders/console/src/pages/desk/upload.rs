@@ -88,9 +88,11 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
         }
     }
 
-    if length <= ORIGINALS_BYTES && sent.files.len() <= ATTACHMENTS {
-        Ok(sent)
-    } else {
+    if length > ORIGINALS_BYTES {
         Err(PageError::TooLarge)
+    } else if sent.files.len() > ATTACHMENTS {
+        Err(PageError::TooManyFiles)
+    } else {
+        Ok(sent)
     }
 }
