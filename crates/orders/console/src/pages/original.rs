@@ -1,12 +1,14 @@
 //! Shows the files that an authority sent, in a frame next to the fields that were typed from them.
 //!
 //! Anyone can send such a file, so none is ever served as a web page. A file's type is determined
-//! from its first bytes, never from its name or its sender. Only PDFs and raster images are
+//! from its bytes, never from its name or its sender. Only PDFs and raster images are
 //! displayed by the browser. Text, HTML and SVG are shown as escaped text, and all other files are
 //! downloads. No response of this module may run a script or load from another origin. E-mails,
 //! structured messages and faxes are parsed in the sandbox.
 
 mod fax;
+mod kind;
+mod unpacked;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -21,13 +23,14 @@ use axum::routing::get;
 use bailiwick_api::desk::{OfRequest, OrderFile};
 use bailiwick_envelope::order::ATTACHMENTS;
 use bailiwick_envelope::sha256;
-use bailiwick_order_files::{Attachment, Fax, Mail, TextMark, UnreadFormat, superseded};
+use bailiwick_order_files::{Mail, TextMark, UnreadFormat};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use encoding_rs::WINDOWS_1252;
 use serde::Deserialize;
 
 use self::fax::{FaxRoom, ShownPage};
+use self::kind::{Kind, as_text};
+use self::unpacked::{File, Unpacked};
 use super::case::facts::{Fact, fact, instant};
 use super::{Shell, page};
 use crate::Console;
@@ -43,20 +46,6 @@ const FRAME_CSP: &str = "default-src 'none'; style-src 'self'; img-src 'self' da
 const FILE: &str = "sandbox; default-src 'none'; frame-ancestors 'self'";
 /// The maximum number of characters shown from a text file.
 const MAX_TEXT_CHARS: usize = 50_000;
-/// The file types that browsers may display: the leading bytes, media type and extension of each.
-const DISPLAYABLE_TYPES: [(&[u8], &str, &str); 4] = [
-    (b"%PDF-", PDF, "pdf"),
-    (b"\x89PNG\r\n\x1a\n", "image/png", "png"),
-    (b"\xff\xd8\xff", "image/jpeg", "jpg"),
-    (b"GIF8", "image/gif", "gif"),
-];
-const PDF: &str = "application/pdf";
-/// The file extensions that a download may keep from its original name. None of them denotes a
-/// program or a web page.
-const ENDINGS: [&str; 9] = [
-    "docx", "odt", "xlsx", "zip", "p7s", "p7m", "tif", "tiff", "heic",
-];
-
 /// Returns the routes that show the files as the authority sent them, below the route of an order,
 /// a request or a case.
 pub(crate) fn routes(below: &str) -> Router<Arc<Console>> {
@@ -108,71 +97,6 @@ pub(super) async fn fetch(
     ))
 }
 
-/// An authority's file, taken apart.
-struct FileContents {
-    /// The e-mail without its attachments, if the file is one.
-    mail: Option<Mail>,
-    /// The file itself, followed by the files embedded in it.
-    files: Vec<Attachment>,
-    /// Whether the sandbox failed, so that the file may have contents that are not listed.
-    has_failed: bool,
-    /// Whether the file belongs to an earlier version of the order.
-    is_superseded: bool,
-}
-
-/// Has the sandbox take a file apart.
-fn unpack(contents: Vec<u8>) -> FileContents {
-    let original = superseded::original(&contents);
-    let is_superseded = original.is_some();
-    let contents = original.unwrap_or(contents);
-    let opened = bailiwick_sandbox::open_message(&contents);
-    let has_failed = opened.is_none();
-    let (mail, within) = opened.unwrap_or_default();
-    let name = String::new();
-    let mut files = vec![Attachment { name, contents }];
-    files.extend(within);
-
-    // A browser cannot display a .p7m file, and its signatures cover only the document in it.
-    let signed: Vec<Attachment> = files
-        .iter()
-        .filter_map(|file| {
-            Some(Attachment {
-                name: file.name.trim_end_matches(".p7m").to_owned(),
-                contents: bailiwick_sandbox::unpack(&file.contents)?,
-            })
-        })
-        .collect();
-    files.extend(signed);
-
-    FileContents {
-        mail,
-        files,
-        has_failed,
-        is_superseded,
-    }
-}
-
-/// Returns the media type and extension of a file, if it is of a type that browsers may display.
-fn shown_as(contents: &[u8]) -> Option<(&'static str, &'static str)> {
-    let contents = contents.trim_ascii_start();
-    DISPLAYABLE_TYPES
-        .iter()
-        .find(|(start, ..)| contents.starts_with(start))
-        .map(|(_, media_type, ending)| (*media_type, *ending))
-}
-
-/// Decodes a text file. One that is not UTF-8 and has no byte order mark is read as Windows-1252.
-/// Returns `None` for a binary file.
-fn as_text(contents: &[u8]) -> Option<Cow<'_, str>> {
-    if let Ok(text) = std::str::from_utf8(contents) {
-        return (!text.contains('\0')).then_some(Cow::Borrowed(text));
-    }
-    let (text, _, has_errors) = WINDOWS_1252.decode(contents);
-    let is_binary = has_errors
-        || text.contains(|character: char| character.is_control() && !character.is_whitespace());
-    (!is_binary).then_some(text)
-}
-
 #[derive(Template)]
 #[template(path = "original.html")]
 struct OriginalPage {
@@ -208,10 +132,11 @@ impl Item {
         (self.is_superseded, !is_document, self.facts.is_empty())
     }
 
-    fn new(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
+    fn new(visit: &Visit, file: &File, mail: Option<&Mail>) -> Self {
+        let contents = &file.contents[..];
         let mut item = Self::default();
-        let text = match (&mail, shown_as(contents)) {
-            (Some(mail), _) => {
+        let text = match mail {
+            Some(mail) => {
                 item.facts = vec![
                     fact(visit.say(arrival::SENDER), mail.sender.as_str()),
                     fact(visit.say(arrival::SUBJECT), mail.subject.as_str()),
@@ -224,12 +149,12 @@ impl Item {
 
                 Some(Cow::Owned(explain_marks(visit, &mail.text)))
             }
-            (None, Some((media_type, _))) => {
-                item.is_pdf = media_type == PDF;
+            None if file.kind.is_displayed() => {
+                item.is_pdf = file.kind == Kind::PDF;
                 item.is_picture = !item.is_pdf;
                 return item;
             }
-            (None, None) => as_text(contents),
+            None => as_text(contents),
         };
 
         let format = UnreadFormat::of(contents);
@@ -296,35 +221,37 @@ async fn show(
     for file in 0..ATTACHMENTS {
         let (count, contents) = fetch(&visit, &path, file).await?;
         if let Some(contents) = contents {
-            let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
-            let FileContents {
-                mut mail,
-                files,
-                has_failed,
-                is_superseded,
-            } = unpacked.await.map_err(|_| PageError::Malformed)?;
+            let unpacked = unpack(contents).await?;
+            for (at, attachment) in unpacked.files.iter().enumerate() {
+                let link = format!("{}/original/{file}/{at}", shell.here);
 
-            for (at, attachment) in files.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
-                // content only once.
+                // content only once. Only the e-mail has the name, and so the ending of a download.
                 let index = *seen
                     .entry(sha256(&attachment.contents))
                     .or_insert(items.len());
                 if let Some(known) = items.get_mut(index) {
                     if !attachment.name.is_empty() {
-                        known.name = attachment.name;
+                        known.name.clone_from(&attachment.name);
+                        if known.is_superseded == unpacked.is_superseded
+                            && !known.is_pdf
+                            && !known.is_picture
+                        {
+                            known.link = link;
+                        }
                     }
                 } else {
+                    let mail = unpacked.mail.as_ref().filter(|_| at == 0);
                     let mut item = Item {
-                        name: attachment.name,
-                        is_superseded,
-                        link: format!("{}/original/{file}/{at}", shell.here),
-                        ..Item::new(&visit, &attachment.contents, mail.take())
+                        name: attachment.name.clone(),
+                        is_superseded: unpacked.is_superseded,
+                        link,
+                        ..Item::new(&visit, attachment, mail)
                     };
-                    if has_failed && at == 0 {
+                    if unpacked.has_failed && at == 0 {
                         item.note = Some(visit.say(words::mail::NOT_OPENED));
                     }
-                    if let Some(fax) = fax_room.draw(attachment.contents).await {
+                    if let Some(fax) = fax_room.draw(attachment.contents.clone()).await {
                         item.pages = ShownPage::all_of(&visit, &fax);
                         item.note = fax.has_more.then(|| visit.say(arrival::SHORTENED));
                     }
@@ -361,74 +288,51 @@ async fn take(
     visit: Visit,
     PathParameters(location): PathParameters<FileLocation>,
 ) -> Result<Response, PageError> {
-    let (_, contents) = fetch(&visit, &location.upstream(&visit)?, location.file).await?;
-    let contents = contents.ok_or(PageError::NotFound)?;
-    let item = location.item;
+    let path = location.upstream(&visit)?;
+    let (_, contents) = fetch(&visit, &path, location.file).await?;
+    let unpacked = unpack(contents.ok_or(PageError::NotFound)?).await?;
+    let file = unpacked
+        .files
+        .get(location.item)
+        .ok_or(PageError::NotFound)?;
 
-    let version = if superseded::is_wrapped(&contents) {
+    let version = if unpacked.is_superseded {
         "superseded"
     } else {
         "original"
     };
-
-    let unpacked = tokio::task::spawn_blocking(move || {
-        let FileContents { mail, files, .. } = unpack(contents);
-        let attachment = files.into_iter().nth(item)?;
-        let served_as = match shown_as(&attachment.contents) {
-            Some((media_type, ending)) => ("inline", media_type, ending),
-            None if mail.is_some() && item == 0 => ("attachment", "message/rfc822", "eml"),
-            None => (
-                "attachment",
-                "application/octet-stream",
-                download_ending(&attachment),
-            ),
-        };
-
-        Some((attachment, served_as))
-    });
-
-    let (attachment, (disposition, media_type, ending)) = unpacked
-        .await
-        .map_err(|_| PageError::Malformed)?
-        .ok_or(PageError::NotFound)?;
-    let name = format!("{version}-{}-{}.{ending}", location.file + 1, location.item);
+    let disposition = if file.kind.is_displayed() {
+        "inline"
+    } else {
+        "attachment"
+    };
+    let name = format!(
+        "{version}-{}-{}.{}",
+        location.file + 1,
+        location.item,
+        file.kind.ending
+    );
     let headers = [
-        (CONTENT_TYPE, media_type.to_owned()),
+        (CONTENT_TYPE, file.kind.media_type.to_owned()),
         (
             CONTENT_DISPOSITION,
             format!("{disposition}; filename=\"{name}\""),
         ),
         (CONTENT_SECURITY_POLICY, FILE.to_owned()),
     ];
-    Ok((headers, attachment.contents).into_response())
+    Ok((headers, file.contents.clone()).into_response())
 }
 
-fn download_ending(file: &Attachment) -> &'static str {
-    let named = file.name.rsplit('.').next().unwrap_or_default();
-    let by_contents = match file.contents.as_slice() {
-        tiff if Fax::is_tiff(tiff) => "tif",
-        signed if bailiwick_sandbox::unpack(signed).is_some() => "p7m",
-        text if std::str::from_utf8(text).is_ok() => "txt",
-        _ => "bin",
-    };
-    ENDINGS
-        .into_iter()
-        .find(|ending| ending.eq_ignore_ascii_case(named))
-        .unwrap_or(by_contents)
+/// Takes a file apart, without blocking the other requests.
+async fn unpack(contents: Vec<u8>) -> Result<Unpacked, PageError> {
+    tokio::task::spawn_blocking(move || Unpacked::new(contents))
+        .await
+        .map_err(|_| PageError::Malformed)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_superseded_file_is_shown_as_it_was_sent_and_marked() {
-        let scan = b"%PDF-1.7 \xff".to_vec();
-        for (file, is_superseded) in [(superseded::wrap(&scan), true), (scan.clone(), false)] {
-            let unpacked = unpack(file);
-            assert!(unpacked.is_superseded == is_superseded && unpacked.files[0].contents == scan);
-        }
-    }
 
     #[test]
     fn files_are_numbered_only_if_several_have_no_name() {

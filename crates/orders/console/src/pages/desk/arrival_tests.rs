@@ -496,6 +496,21 @@ async fn too_many_files_are_refused_with_their_own_limit() {
 }
 
 #[tokio::test]
+async fn a_small_attachment_is_saved_under_the_ending_of_its_name() {
+    let world = World::at(&desk(""));
+    let mila = world.cookie();
+    let mail = b"From: a@example.org\nContent-Type: text/csv; name=ids.csv\n\nada;bob";
+    let (order, _) = dropped(&world, &[mail], &mila).await;
+    let link = format!("{order}/original/1/1");
+    let frame = world.get(&format!("{order}/original"), &mila).await;
+    assert_says(&frame, &[&format!("ids.csv</b> <a href=\"{link}\"")]);
+
+    let served = world.get(&link, &mila).await;
+    let disposition = &served.headers["content-disposition"];
+    assert_eq!(disposition, "attachment; filename=\"original-2-1.csv\"");
+}
+
+#[tokio::test]
 async fn no_original_is_served_as_a_page() {
     let world = World::at(&desk(""));
     let mila = world.cookie();

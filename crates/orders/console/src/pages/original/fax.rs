@@ -1,6 +1,7 @@
 //! Has the sandbox draw the faxes among an order's files, and prepares their pages for the
 //! template.
 
+use axum::body::Bytes;
 use bailiwick_order_files::{Fax, FaxPage};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
@@ -21,7 +22,7 @@ pub(super) struct FaxRoom {
 impl FaxRoom {
     /// Draws a fax. Returns `None` if the file is not one, if none of its pages can be drawn, or if
     /// no room is left.
-    pub(super) async fn draw(&mut self, file: Vec<u8>) -> Option<Fax> {
+    pub(super) async fn draw(&mut self, file: Bytes) -> Option<Fax> {
         let max_pages = MAX_PAGES.saturating_sub(self.pages);
         if !Fax::is_tiff(&file) || max_pages == 0 || self.bytes >= Fax::MAX_BYTES {
             return None;
