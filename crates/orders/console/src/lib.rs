@@ -96,6 +96,7 @@ pub struct Console {
     /// The signed statements whose delivery has not been confirmed.
     signed: Tickets<SignedStatement>,
     office: pages::desk::office::OfficeTickets,
+    recent_files: pages::original::RecentFiles,
     /// Locked while an order's typed fields are read, merged and saved, so that two clerks who save
     /// at the same moment do not overwrite each other.
     typing: tokio::sync::Mutex<()>,
@@ -126,6 +127,7 @@ impl Console {
             prepared: Tickets::default(),
             signed: Tickets::default(),
             office: Default::default(),
+            recent_files: Default::default(),
             typing: tokio::sync::Mutex::default(),
             authenticator,
             config,

@@ -8,6 +8,7 @@
 
 mod fax;
 mod kind;
+mod recent;
 mod unpacked;
 
 use std::borrow::Cow;
@@ -30,6 +31,8 @@ use serde::Deserialize;
 
 use self::fax::{FaxRoom, ShownPage};
 use self::kind::{Kind, as_text};
+use self::recent::Fetch;
+pub(crate) use self::recent::RecentFiles;
 use self::unpacked::{File, Unpacked};
 use super::case::facts::{Fact, fact, instant};
 use super::{Shell, page};
@@ -95,6 +98,48 @@ pub(super) async fn fetch(
         read.count as usize,
         contents.transpose().map_err(|_| PageError::Away)?,
     ))
+}
+
+/// Fetches one file like [`fetch`], takes it apart, and keeps the result for a short time.
+async fn fetch_unpacked(
+    visit: &Visit,
+    path: &str,
+    file: usize,
+) -> Result<(usize, Option<Arc<Unpacked>>), PageError> {
+    let (count, contents) = fetch(visit, path, file).await?;
+    let Some(contents) = contents else {
+        return Ok((count, None));
+    };
+
+    let unpacked = tokio::task::spawn_blocking(move || Arc::new(Unpacked::new(contents)));
+    let unpacked = unpacked.await.map_err(|_| PageError::Malformed)?;
+    if !unpacked.has_failed {
+        let fetched = Fetch {
+            person: visit.person.clone(),
+            path: path.to_owned(),
+            file,
+            count,
+        };
+        visit.console.recent_files.keep(fetched, unpacked.clone());
+    }
+    Ok((count, Some(unpacked)))
+}
+
+/// Returns a file that the visitor has just fetched, or else fetches it. Either way, the upstream
+/// service authorises and logs the view.
+async fn find_unpacked(visit: &Visit, path: &str, file: usize) -> Result<Arc<Unpacked>, PageError> {
+    if let Some((known_count, unpacked)) =
+        visit.console.recent_files.find(&visit.person, path, file)
+    {
+        // No order has a file with this number, so the service sends only the count.
+        let (count, _) = fetch(visit, path, ATTACHMENTS).await?;
+        if count == known_count {
+            return Ok(unpacked);
+        }
+    }
+
+    let (_, unpacked) = fetch_unpacked(visit, path, file).await?;
+    unpacked.ok_or(PageError::NotFound)
 }
 
 #[derive(Template)]
@@ -219,9 +264,8 @@ async fn show(
     let mut fax_room = FaxRoom::default();
 
     for file in 0..ATTACHMENTS {
-        let (count, contents) = fetch(&visit, &path, file).await?;
-        if let Some(contents) = contents {
-            let unpacked = unpack(contents).await?;
+        let (count, unpacked) = fetch_unpacked(&visit, &path, file).await?;
+        if let Some(unpacked) = unpacked {
             for (at, attachment) in unpacked.files.iter().enumerate() {
                 let link = format!("{}/original/{file}/{at}", shell.here);
 
@@ -289,8 +333,7 @@ async fn take(
     PathParameters(location): PathParameters<FileLocation>,
 ) -> Result<Response, PageError> {
     let path = location.upstream(&visit)?;
-    let (_, contents) = fetch(&visit, &path, location.file).await?;
-    let unpacked = unpack(contents.ok_or(PageError::NotFound)?).await?;
+    let unpacked = find_unpacked(&visit, &path, location.file).await?;
     let file = unpacked
         .files
         .get(location.item)
@@ -321,13 +364,6 @@ async fn take(
         (CONTENT_SECURITY_POLICY, FILE.to_owned()),
     ];
     Ok((headers, file.contents.clone()).into_response())
-}
-
-/// Takes a file apart, without blocking the other requests.
-async fn unpack(contents: Vec<u8>) -> Result<Unpacked, PageError> {
-    tokio::task::spawn_blocking(move || Unpacked::new(contents))
-        .await
-        .map_err(|_| PageError::Malformed)
 }
 
 #[cfg(test)]

@@ -28,6 +28,8 @@ pub(crate) struct Inbox {
     pub(crate) seals: Mutex<Vec<Digest>>,
     /// Further registered authorities.
     pub(crate) others: Mutex<Vec<AuthorityCard>>,
+    /// The number of each file that was asked for.
+    pub(crate) asked_files: Mutex<Vec<u32>>,
 }
 
 impl Inbox {
@@ -179,6 +181,7 @@ async fn file(
     State(inbox): State<Arc<Inbox>>,
     Path(of): Path<OfArrivalFile>,
 ) -> Result<Json<OrderFile>, StatusCode> {
+    inbox.asked_files.lock().expect("unpoisoned").push(of.file);
     inbox.with(of.arrival, |_, files| {
         OrderFile::new(files.len(), files.get(of.file as usize).cloned())
     })

@@ -511,6 +511,31 @@ async fn a_small_attachment_is_saved_under_the_ending_of_its_name() {
 }
 
 #[tokio::test]
+async fn an_e_mail_is_fetched_once_and_the_desk_decides_on_each_view() {
+    let desk = desk("");
+    let world = World::at(&desk);
+    let mila = world.cookie();
+    let scans: [&[u8]; 2] = [b"%PDF-1.7 one", b"%PDF-1.7 two"];
+    let (order, _) = dropped(&world, &[&mail_with(&scans)], &mila).await;
+    let asked = || std::mem::take(&mut *desk.inbox.asked_files.lock().expect("unpoisoned"));
+    asked();
+
+    world.get(&format!("{order}/original"), &mila).await;
+    assert_eq!(asked(), [0, 1, 2]);
+    for (item, scan) in (1..).zip(scans) {
+        let served = world
+            .get(&format!("{order}/original/2/{item}"), &mila)
+            .await;
+        assert_eq!(served.bytes, scan);
+        assert_eq!(asked(), [64], "a number without a file");
+    }
+
+    desk.inbox.arrivals.lock().expect("unpoisoned").clear();
+    let served = world.get(&format!("{order}/original/2/1"), &mila).await;
+    assert_eq!(served.status, 404);
+}
+
+#[tokio::test]
 async fn no_original_is_served_as_a_page() {
     let world = World::at(&desk(""));
     let mila = world.cookie();

@@ -72,6 +72,16 @@ impl Unpacked {
             is_superseded,
         }
     }
+
+    /// Returns the number of bytes in the files and the text.
+    pub(super) fn size(&self) -> usize {
+        let text = self.mail.as_ref().map_or(0, |mail| mail.text.len());
+        text + self
+            .files
+            .iter()
+            .map(|file| file.contents.len())
+            .sum::<usize>()
+    }
 }
 
 #[cfg(test)]
