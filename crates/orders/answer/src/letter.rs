@@ -42,6 +42,8 @@ pub enum Letter {
     /// A search found no subject, but could not examine some stored records. Each `SearchGap`
     /// describes such records.
     NotSearched(Vec<SearchGap>),
+    /// Nothing matched, but each target may be misspelt. These paragraphs say why.
+    OddSpellings(Vec<String>),
     /// The answer is enclosed.
     Answer {
         /// The number of records in the answer.
@@ -78,7 +80,7 @@ impl Letter {
             Self::NoData | Self::NobodyFound => text::SUBJECT_ANSWER_TO_YOUR_ORDER,
             Self::NoDataForPart => text::SUBJECT_NO_DATA_FOR_PART,
             Self::PossiblyLost => text::SUBJECT_POSSIBLY_LOST,
-            Self::NotSearched(_) => text::SUBJECT_NOT_SEARCHED,
+            Self::NotSearched(_) | Self::OddSpellings(_) => text::SUBJECT_NOT_SEARCHED,
             Self::Answer { .. } => text::SUBJECT_ANSWER,
         })
     }
@@ -128,6 +130,7 @@ impl Letter {
             }
             Self::PossiblyLost => vec![text::possibly_lost(language, &search)],
             Self::NotSearched(gaps) => unsearched::paragraphs(gaps, language),
+            Self::OddSpellings(paragraphs) => paragraphs.clone(),
             Self::Answer {
                 records,
                 without_port,

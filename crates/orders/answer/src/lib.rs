@@ -44,6 +44,7 @@ mod repetitions;
 pub mod reply;
 mod reservations;
 pub mod retention;
+pub mod spelling;
 mod storage;
 mod stretches;
 mod texts;

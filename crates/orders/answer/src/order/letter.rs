@@ -22,6 +22,7 @@ use crate::readable::ListedFile;
 use crate::readable::{Annex, ESCAPES, format_period, order_facts};
 use crate::record::AnswerRecord;
 use crate::reservations;
+use crate::spelling::OddSpelling;
 use crate::texts::order_letter as text;
 
 /// The number of paragraphs that stay on one page with the signature.
@@ -577,6 +578,12 @@ impl<'a> OrderLetter<'a> {
             Outcome::Refused => self.say(words::REFUSED).to_owned(),
             Outcome::RestNotSearched => self.say(words::REST_NOT_SEARCHED).to_owned(),
             Outcome::NotSearched => self.say(words::NOT_SEARCHED).to_owned(),
+            Outcome::OddSpelling => {
+                let name = &self.outline.targets[position].name;
+                OddSpelling::of(name)
+                    .map(|odd| odd.not_searched(name, language))
+                    .unwrap_or_default()
+            }
         }
     }
 

@@ -78,7 +78,11 @@ impl Notes {
 pub(super) fn is_result(outcome: &Outcome) -> bool {
     !matches!(
         outcome,
-        Outcome::Open | Outcome::Refused | Outcome::NotSearched | Outcome::RestNotSearched
+        Outcome::Open
+            | Outcome::Refused
+            | Outcome::NotSearched
+            | Outcome::RestNotSearched
+            | Outcome::OddSpelling
     )
 }
 

@@ -18,6 +18,7 @@ use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use super::{Enclosure, Matches, Outline, Part, SearchReport, Status, Target};
 use crate::cover::{AddressUse, Period};
 use crate::record::AnswerRecord;
+use crate::spelling::OddSpelling;
 
 /// One statement about a target. A number that follows `part` is a position in [`Outline::parts`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,6 +101,8 @@ pub enum Outcome {
         /// The part.
         part: usize,
     },
+    /// The account has no records, but its id has an [`OddSpelling`], so another may be meant.
+    OddSpelling,
 }
 
 impl Outcome {
@@ -175,6 +178,16 @@ impl TargetInOrder<'_> {
         if !is_compared && outcomes.iter().any(is_denial) {
             outcomes.retain(|outcome| !is_denial(outcome));
             outcomes.insert(Outcome::Open);
+        }
+
+        // This comes after the rules that hide a denial, because it shows as much as one.
+        let is_disclosed = |outcome: &Outcome| matches!(outcome, Outcome::Disclosed { .. });
+        if outcomes.iter().any(is_denial)
+            && !outcomes.iter().any(is_disclosed)
+            && OddSpelling::of(&self.target.name).is_some()
+        {
+            outcomes.retain(|outcome| !is_denial(outcome) && *outcome != Outcome::RestNotSearched);
+            outcomes.insert(Outcome::OddSpelling);
         }
 
         if outcomes.is_empty() {

@@ -131,6 +131,33 @@ fn text(parts: Vec<Part>) -> String {
 }
 
 #[test]
+fn an_account_with_a_copied_character_is_never_denied() {
+    let with_hyphen = |parts| {
+        let mut outline = outline(parts);
+        outline.targets.truncate(1);
+        outline.targets[0].name = "ada\u{2010}7".to_owned();
+        outline
+    };
+    let empty = || part("FR", &[0], no_data());
+    let text = text_of(&print(&with_hyphen(vec![empty()]), &[]).bytes).unwrap();
+    assert!(
+        text.contains("Not searched") && text.contains("U+2010"),
+        "{text}"
+    );
+    assert!(!text.contains("Not held"), "{text}");
+
+    // The line shows that this spelling has no records, so it is hidden wherever a denial is.
+    let beside_refusal = with_hyphen(vec![empty(), part("DE", &[0], refused())]);
+    assert_eq!(outcomes(&beside_refusal, &[])[0], [Outcome::Refused].into());
+
+    // Records under this spelling show that it is the right one.
+    let mut found = enclosure();
+    found.records[0].account = "ada\u{2010}7".to_owned();
+    let beside_records = with_hyphen(vec![empty(), part("DE", &[0], Status::Opened)]);
+    assert!(outcomes(&beside_records, &[found])[0].contains(&Outcome::NotHeld { part: 0 }));
+}
+
+#[test]
 fn each_target_gets_the_result_of_its_requests() {
     let opened = || part("DE", &[0, 1, 2], Status::Opened);
     let uncompared = Part {

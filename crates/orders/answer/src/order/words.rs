@@ -29,9 +29,10 @@ impl Outcome {
             | Self::NoneFits(_)
             | Self::NoneFitsAnywhere
             | Self::SuccessiveHolders(_) => LABEL_NOT_ATTRIBUTED,
-            Self::SearchIncomplete { .. } | Self::RestNotSearched | Self::NotSearched => {
-                LABEL_NOT_SEARCHED
-            }
+            Self::SearchIncomplete { .. }
+            | Self::RestNotSearched
+            | Self::NotSearched
+            | Self::OddSpelling => LABEL_NOT_SEARCHED,
         })
     }
 }

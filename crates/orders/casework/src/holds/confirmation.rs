@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use bailiwick_answer::Language;
+use bailiwick_answer::spelling::OddSpelling;
 use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::{Category, Timestamp};
 
@@ -82,6 +83,10 @@ impl Confirmation {
         if subjects.any(|subject| number_or_address(subject).is_some()) {
             paragraphs.push(language.of(text::BY_SEARCH).to_owned());
         }
+
+        paragraphs.extend(self.preserved.values().flatten().filter_map(|subject| {
+            Some(OddSpelling::of(subject)?.not_preserved(unmarked(subject), language))
+        }));
 
         if !self.partly_protected.is_empty() {
             paragraphs.push(text::not_everywhere(

@@ -5,7 +5,9 @@ use bailiwick_answer::caveats::{Denials, NOT_INCLUDED};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED, RETRACTIONS_UNCHECKED, UNDONE_LATE};
+use bailiwick_answer::order::Outcome;
 use bailiwick_answer::reply::is_unsearchable;
+use bailiwick_answer::spelling::OddSpelling;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
 use bailiwick_client::related::was_answered;
@@ -160,6 +162,20 @@ impl<'a> Draft<'a> {
         reservations
     }
 
+    /// Returns a paragraph for each target that a denial must leave out, because it may be misspelt.
+    fn odd_spellings(&self) -> Vec<String> {
+        if !self.denies_records() || self.view.is_some_and(was_answered) {
+            return Vec::new();
+        }
+
+        let label = Outcome::OddSpelling.label(self.language);
+        let explain = |target: &String| {
+            let reason = OddSpelling::of(target)?.not_searched(target, self.language);
+            Some(format!("{label}. {reason}"))
+        };
+        self.coverage.targets.iter().filter_map(explain).collect()
+    }
+
     /// Returns whether the reply says anything about the request's records, so that it needs the
     /// checks of a denial.
     pub(crate) fn is_denial(&self) -> bool {
@@ -192,6 +208,7 @@ impl<'a> Draft<'a> {
                 .map(|view| self.where_looked(view))
                 .unwrap_or_default(),
             reservations: self.reservations(),
+            odd_spellings: self.odd_spellings(),
         }
     }
 
@@ -204,6 +221,15 @@ impl<'a> Draft<'a> {
         };
 
         let coverage = self.coverage;
+        let mut targets = coverage.targets.clone();
+        if !clearance.odd_spellings.is_empty() {
+            targets.retain(|target| OddSpelling::of(target).is_none());
+        }
+
+        // A denial that leaves out a target is about a part of the order, but no other reply follows.
+        let is_part =
+            self.view.is_some_and(was_answered) || coverage.is_part(clearance.denies_records);
+        let is_cut = !is_part && (1..coverage.targets.len()).contains(&targets.len());
         Writer {
             heading: self.heading,
             language: self.language,
@@ -216,13 +242,12 @@ impl<'a> Draft<'a> {
                 case: view.case.as_ref(),
                 was_answered: was_answered(view),
             }),
-            is_part: self.view.is_some_and(was_answered)
-                || coverage.is_part(clearance.denies_records),
+            is_part: is_part || is_cut,
             clearance,
-            targets: &coverage.targets,
+            targets,
             has_other_targets: coverage.has_other_targets,
             has_unchecked_places: coverage.has_unchecked_places,
-            is_only_reply: coverage.is_only_reply(),
+            is_only_reply: coverage.is_only_reply() || is_cut,
         }
     }
 

@@ -477,6 +477,44 @@ fn an_order_that_was_never_entered_is_answered_too() {
 }
 
 #[test]
+fn a_denial_leaves_out_a_target_with_a_copied_character() {
+    let no_data = view(RequestState::NoData);
+    let text = |targets: &[&str], annex_iii| {
+        let options = LetterRequest {
+            language: Some(Language::English),
+            annex_iii,
+            ..LetterRequest::default()
+        };
+        let coverage = Coverage {
+            targets: targets.iter().map(|target| (*target).to_owned()).collect(),
+            ..Coverage::default()
+        };
+        super::write(&profile(), &options, &order(), Some(&no_data), &coverage)
+            .unwrap()
+            .text
+    };
+    let odd = "ada\u{2010}7";
+    let reason = format!("Not searched. {odd} contains the look-alike character U+2010");
+
+    for (annex_iii, denial) in [
+        (false, "found no data"),
+        (true, "[x] it does not concern data"),
+    ] {
+        assert!(text(&["bob"], annex_iii).contains(denial));
+        let alone = text(&[odd], annex_iii);
+        assert!(
+            alone.contains(&reason) && !alone.contains(denial),
+            "{alone}"
+        );
+
+        let both = text(&[odd, "bob"], annex_iii);
+        let denied = scope_words::name_targets(&["bob".to_owned()], Language::English);
+        assert!(both.contains(&reason) && both.contains(&denied), "{both}");
+        assert!(both.contains("part of"), "{both}");
+    }
+}
+
+#[test]
 fn an_incomplete_search_names_what_was_not_searched() {
     use bailiwick_types::Minute;
 

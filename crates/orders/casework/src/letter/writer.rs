@@ -64,6 +64,8 @@ pub(super) struct Clearance<'a> {
     /// The sentences that name the jurisdiction and the period.
     pub(super) where_looked: Vec<String>,
     pub(super) reservations: Vec<String>,
+    /// One paragraph for each target that the reply does not deny, because it may be misspelt.
+    pub(super) odd_spellings: Vec<String>,
 }
 
 pub(super) struct Writer<'a> {
@@ -77,14 +79,20 @@ pub(super) struct Writer<'a> {
     pub(super) clearance: Clearance<'a>,
     /// Whether the reply must not speak of the whole order.
     pub(super) is_part: bool,
-    /// This field and the next three are those of the request's `Coverage`.
-    pub(super) targets: &'a [String],
+    /// This field and the next three are those of the request's `Coverage`. A denial lacks the
+    /// targets that may be misspelt.
+    pub(super) targets: Vec<String>,
     pub(super) has_other_targets: bool,
     pub(super) has_unchecked_places: bool,
     pub(super) is_only_reply: bool,
 }
 
 impl Writer<'_> {
+    /// Returns whether the reply denies nothing, because each of its targets may be misspelt.
+    fn has_only_odd_spellings(&self) -> bool {
+        self.targets.is_empty() && !self.clearance.odd_spellings.is_empty()
+    }
+
     /// Returns the sentences that say what the reply is about. Those of a refusal depend neither on
     /// the records nor on the jurisdiction.
     fn scope_sentences(&self) -> Vec<String> {
@@ -97,8 +105,12 @@ impl Writer<'_> {
         }
 
         let language = self.language;
-        let mut sentences = vec![scope_words::name_targets(self.targets, language)];
-        sentences.extend_from_slice(&self.clearance.where_looked);
+        let mut sentences = Vec::new();
+        if !self.has_only_odd_spellings() {
+            sentences.push(scope_words::name_targets(&self.targets, language));
+            sentences.extend_from_slice(&self.clearance.where_looked);
+            sentences.extend_from_slice(&self.clearance.odd_spellings);
+        }
 
         let is_refusal = !denies_records && self.reply.questions.is_empty();
         if is_refusal {
@@ -181,13 +193,16 @@ impl Writer<'_> {
         scope.extend_from_slice(sentences);
 
         let port_reservation = self.port_reservation();
+        let has_only_odd_spellings = self.has_only_odd_spellings();
         let clearance = self.clearance;
         scope.extend(clearance.reservations);
 
         // A letter must not claim more than is known. Records that were not searched, and then
         // records that may be lost, therefore take precedence over a plain denial.
         let found_nothing = clearance.has_no_data || clearance.found_nobody;
-        let letter = if !clearance.gaps.is_empty() {
+        let letter = if has_only_odd_spellings {
+            Letter::OddSpellings(clearance.odd_spellings)
+        } else if !clearance.gaps.is_empty() {
             Letter::NotSearched(clearance.gaps.to_vec())
         } else if found_nothing && clearance.denies_records && clearance.may_be_lost {
             // Only this branch needs `denies_records`. A request without records may get a refusal,
@@ -208,7 +223,10 @@ impl Writer<'_> {
 
         let is_silent_about_part = matches!(
             letter,
-            Letter::Questions(_) | Letter::NotSearched(_) | Letter::PossiblyLost
+            Letter::Questions(_)
+                | Letter::NotSearched(_)
+                | Letter::OddSpellings(_)
+                | Letter::PossiblyLost
         );
         if self.is_part && is_silent_about_part {
             scope.insert(0, grounds.about_part(self.language));
@@ -266,6 +284,10 @@ impl Writer<'_> {
             _ => None,
         };
 
+        if self.has_only_odd_spellings() {
+            self.reply.code = RefusalCode::InsufficientInformation;
+            explanation.extend_from_slice(&self.clearance.odd_spellings);
+        }
         if !self.clearance.gaps.is_empty() {
             self.reply.code = RefusalCode::InsufficientInformation;
             explanation.push(unsearched::paragraphs(self.clearance.gaps, language).join("\n"));

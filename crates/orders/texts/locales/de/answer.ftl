@@ -561,6 +561,16 @@ retention-older = Ältere werden gelöscht, sofern sie nicht gesichert wurden.
 retention-day = Tag
 retention-days = Tage
 
+## spelling
+
+spelling-look-alike = das verwechselbare Zeichen { $code }
+spelling-invisible = das unsichtbare Zeichen { $code }
+spelling-ligature = die Ligatur { $code }
+spelling-unreadable = das unlesbare Zeichen { $code }
+spelling-defanged = den Platzhalter { $signs }
+spelling-not-searched = { $target } enthält { $character }, was vom Kopieren herrühren kann. Nach einer anderen Schreibweise haben wir nicht gesucht. Unsere Antwort besagt daher nicht, ob Daten der gemeinten Person gespeichert sind. Bitte prüfen Sie die Schreibweise.
+spelling-not-preserved = { $target } enthält { $character }, was vom Kopieren herrühren kann. Daten unter einer anderen Schreibweise werden nicht gesichert. Bitte prüfen Sie die Schreibweise.
+
 ## storage: States when the records of an answer were stored.
 
 storage-unknown = unbekannt

@@ -802,6 +802,30 @@ retention-older = Older ones are deleted unless they have been preserved.
 retention-day = day
 retention-days = days
 
+## spelling: A target with a character that copying may have brought in. $character is one of the
+## first five texts.
+
+# Values: $code
+spelling-look-alike = the look-alike character { $code }
+
+# Values: $code
+spelling-invisible = the invisible character { $code }
+
+# Values: $code
+spelling-ligature = the ligature { $code }
+
+# Values: $code
+spelling-unreadable = the unreadable character { $code }
+
+# Values: $signs
+spelling-defanged = the placeholder { $signs }
+
+# Values: $target, $character
+spelling-not-searched = { $target } contains { $character }, which may come from copying. We have not looked up any other spelling, so our answer does not say whether we hold records of the person you mean. Please check the spelling.
+
+# Values: $target, $character
+spelling-not-preserved = { $target } contains { $character }, which may come from copying. Records under any other spelling are not preserved. Please check the spelling.
+
 ## storage: States when the records of an answer were stored.
 
 storage-unknown = unknown

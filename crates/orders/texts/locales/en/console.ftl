@@ -117,6 +117,15 @@ arrival-account-or-candidate = Is { $typed } an account id? Then type it in doub
 # Values: $typed
 arrival-account-or-number = Is { $typed } an account id? Then type it in double quotes. If it is a phone number or an IP address, check its digits, and begin a number with + and its country code.
 
+# Values: $typed, $character, $plain
+arrival-odd-or-plain = { $typed } contains { $character }, which may come from copying. If the original shows { $plain }, type that instead. If the account id really has that character, put it in double quotes.
+
+# Values: $typed, $character
+arrival-odd-spelling = { $typed } contains { $character }, which may come from copying. Type it again from the original. If the account id really has that character, put it in double quotes.
+
+# Values: $subject, $character
+arrival-odd-subject = { $subject } contains { $character }. Only this exact spelling is looked up. If it has no records, the letter says "Not searched" and names the character.
+
 # Values: $target, $places
 arrival-has-records = { $target } has records in { $places }.
 

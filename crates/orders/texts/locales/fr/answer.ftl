@@ -565,6 +565,16 @@ retention-older = Les données plus anciennes sont supprimées, sauf mesure de c
 retention-day = jour
 retention-days = jours
 
+## spelling
+
+spelling-look-alike = le caractère d'apparence trompeuse { $code }
+spelling-invisible = le caractère invisible { $code }
+spelling-ligature = la ligature typographique { $code }
+spelling-unreadable = le caractère illisible { $code }
+spelling-defanged = le signe de substitution { $signs }
+spelling-not-searched = { $target } contient { $character }, ce qui peut provenir d'un copier-coller. Nous n'avons recherché aucune autre graphie. Notre réponse n'indique donc pas si nous détenons des données de la personne visée. Veuillez vérifier la graphie.
+spelling-not-preserved = { $target } contient { $character }, ce qui peut provenir d'un copier-coller. Les données enregistrées sous une autre graphie ne sont pas conservées. Veuillez vérifier la graphie.
+
 ## storage: States when the records of an answer were stored.
 
 storage-unknown = inconnu

@@ -114,6 +114,35 @@ async fn the_clerk_chooses_the_law_and_the_citation_stays() {
 }
 
 #[tokio::test]
+async fn a_copied_character_is_corrected_or_confirmed_before_the_entry() {
+    let clerk = Clerk::new().await;
+    let issued = ("issued_at", "2026-11-23T09:00");
+    let pasted = [issued, ("scope.subjects", "ada\u{2010}7")];
+    let page = clerk.types(&pasted).await;
+    assert_says(
+        &page,
+        &[
+            "look-alike character U+2010",
+            "If the original shows ada-7,",
+        ],
+    );
+    assert!(!page.text.contains("/enter\""));
+
+    let confirmed = ("scope.subjects", "\"ada\u{2010}7\"");
+    let page = clerk.types(&[issued, confirmed]).await;
+    assert_says(&page, &["Only this exact spelling is looked up"]);
+    assert_eq!(clerk.order().await.scope.subjects, ["ada\u{2010}7"]);
+
+    // An order that was entered without the question stays as it is.
+    let entered = clerk.opens("order.json").await.text;
+    clerk.types(&pasted).await;
+    clerk.desk.inbox.arrivals.lock().expect("unpoisoned")[0]
+        .0
+        .entered_order = Some(sha256(entered.as_bytes()));
+    assert_eq!(clerk.opens("order.json").await.text, entered);
+}
+
+#[tokio::test]
 async fn an_order_of_the_last_release_keeps_its_bytes() {
     let clerk = Clerk::new().await;
     let issued = ("issued_at", "2026-11-23T09:00");

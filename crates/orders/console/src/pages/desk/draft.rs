@@ -310,7 +310,7 @@ impl OrderDraft {
         let has_authority = filled.value("authority") != Some(NOT_LISTED);
         let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order && has_authority;
 
-        self.with_known_zones(DraftStatus {
+        self.with_open_questions(DraftStatus {
             order: is_whole.then(|| self.finish(&filled)),
             stated: Some(stated),
             filled,
@@ -320,9 +320,9 @@ impl OrderDraft {
         })
     }
 
-    /// Leaves the order unfinished while the meaning of a time zone is open. Release 1.4.0 took
-    /// `BST` for British time, and an order that it has entered stays as it is.
-    fn with_known_zones(&self, mut status: DraftStatus) -> DraftStatus {
+    /// Leaves the order unfinished while the meaning of a time zone or the spelling of a target is
+    /// open. An order that a release has entered without asking stays as it is.
+    fn with_open_questions(&self, mut status: DraftStatus) -> DraftStatus {
         let entered = self
             .arrival
             .as_ref()
@@ -333,6 +333,19 @@ impl OrderDraft {
         if !is_entered && self.abbreviations(&status).iter().any(is_open) {
             let reason = "a time zone is ambiguous".to_owned();
             status.wrong.push((ZONE_MEANING.to_owned(), reason));
+            status.order = None;
+        }
+
+        let is_asked = status.wrong.iter().any(|(key, _)| key == SUBJECTS);
+        if !is_entered
+            && !is_asked
+            && status
+                .targets
+                .iter()
+                .any(|target| target.odd_spelling().is_some())
+        {
+            let reason = "a subject has an unusual character".to_owned();
+            status.wrong.push((SUBJECTS.to_owned(), reason));
             status.order = None;
         }
         status

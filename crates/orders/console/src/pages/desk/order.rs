@@ -35,6 +35,7 @@ use super::office::waiting::Wait;
 use super::plan;
 use super::rules::{self, RuleTrial};
 use super::said;
+use super::targets::describe_odd_spelling;
 use super::typing::{self, TypingForm};
 use crate::compat::short_title;
 use crate::page_error::PageError;
@@ -438,6 +439,13 @@ pub(super) async fn section(
             .targets
             .iter()
             .filter_map(|target| target.explanation(visit.language))
+            .chain(
+                status
+                    .whole()
+                    .into_iter()
+                    .flat_map(|order| &order.scope.subjects)
+                    .filter_map(|subject| describe_odd_spelling(visit.language, subject)),
+            )
             .chain(
                 status
                     .whole()

@@ -2,11 +2,13 @@
 //!
 //! A national phone number or an address with a port would otherwise be taken for an account
 //! without records. The page shows how it read such a line, and asks about a line that could be two
-//! kinds. Double quotes around such a line say that it is an account id.
+//! kinds, or has a character that may come from copying. Double quotes around such a line say that
+//! it is an account id, exactly as it is typed.
 
 use std::net::IpAddr;
 
 use bailiwick_answer::Language;
+use bailiwick_answer::spelling::OddSpelling;
 use bailiwick_casework::target_line::{TargetLine, TimeProblem};
 use bailiwick_casework::time_zone::Zone;
 use bailiwick_client::normalise::target::Reading;
@@ -57,6 +59,12 @@ pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
     scope
 }
 
+/// Names the unusual character in a subject of a finished order, and says what follows from it.
+pub(super) fn describe_odd_spelling(language: Language, subject: &str) -> Option<String> {
+    let character = OddSpelling::of(subject)?.name(language);
+    Some(arrival::odd_subject(language, subject, &character))
+}
+
 /// One line that a clerk has typed as a subject.
 pub(super) struct TypedTarget {
     typed: String,
@@ -88,7 +96,10 @@ impl TypedTarget {
         let quoted_account = typed
             .strip_prefix('"')
             .and_then(|rest| rest.strip_suffix('"'))
-            .filter(|account| TargetLine::read(account, forum).reading != Reading::AsWritten);
+            .filter(|account| {
+                TargetLine::read(account, forum).reading != Reading::AsWritten
+                    || OddSpelling::of(account).is_some()
+            });
         let abbreviation = zones::in_line(typed, forum);
         let meaning = abbreviation.and_then(|word| zones::meaning_of(word, zone_meaning));
         let mut line = match (quoted_account, abbreviation.zip(meaning)) {
@@ -150,6 +161,15 @@ impl TypedTarget {
         self.readings.is_some() && self.time == Some(Err(TimeProblem::Day))
     }
 
+    /// Returns the unusual characters that the clerk has yet to correct or confirm.
+    pub(super) fn odd_spelling(&self) -> Option<OddSpelling> {
+        let is_read = matches!(self.reading, Reading::Phone(_) | Reading::Address { .. });
+        if is_read || self.awaits_zone || self.quoted_account.is_some() {
+            return None;
+        }
+        OddSpelling::of(&self.typed)
+    }
+
     pub(super) fn is_ambiguous(&self) -> bool {
         !self.awaits_zone
             && (matches!(self.reading, Reading::Ambiguous { .. })
@@ -195,6 +215,14 @@ impl TypedTarget {
     pub(super) fn question(&self, language: Language) -> Option<String> {
         if self.awaits_zone {
             return None;
+        }
+
+        if let Some(odd) = self.odd_spelling() {
+            let character = odd.name(language);
+            return Some(match &odd.plain {
+                Some(plain) => arrival::odd_or_plain(language, &self.typed, &character, plain),
+                None => arrival::odd_spelling(language, &self.typed, &character),
+            });
         }
 
         if let Some(Err(problem)) = self.time
