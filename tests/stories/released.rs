@@ -298,6 +298,14 @@ async fn the_cluster_of_7ac9827b_opens_whole() -> anyhow::Result<()> {
     continues_where_it_stopped(&released, 3075)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_cluster_of_79d911d51_opens_whole() -> anyhow::Result<()> {
+    let released =
+        ReleasedCluster::open("79d911d51", Timestamp::from_seconds(1_799_464_980)).await?;
+    // Eighty-eight records were stored besides `records.ndjson`.
+    continues_where_it_stopped(&released, 3088)
+}
+
 /// The desk of 1.5.0 has an unread reply, an unanswered e-mail that holds all cases of its
 /// authority back, and a note of which a clerk has cleared all cases but one.
 async fn holds_back_the_same(released: &ReleasedCluster) -> anyhow::Result<()> {

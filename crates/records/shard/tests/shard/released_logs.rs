@@ -185,8 +185,13 @@ fn the_logs_of_b9bd521f_give_the_same_results() {
 
 #[test]
 fn the_logs_of_7ac9827b_give_the_same_results() {
+    assert_same_results("7ac9827b");
+}
+
+#[test]
+fn the_logs_of_79d911d51_give_the_same_results() {
     if let Some(data_folder) = std::env::var_os("BAILIWICK_TESTS_RECORD_LOGS") {
         recording::record_vault(Path::new(&data_folder));
     }
-    assert_same_results("7ac9827b");
+    assert_same_results("79d911d51");
 }
