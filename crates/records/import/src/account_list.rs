@@ -17,7 +17,6 @@ use bailiwick_threshold::{PseudonymKey, pseudonym};
 use bailiwick_types::SubjectPseudonym;
 use bailiwick_types::account::{plain, spellings};
 use csv::StringRecord;
-use encoding_rs::WINDOWS_1252;
 use flate2::bufread::MultiGzDecoder;
 
 use crate::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
@@ -106,8 +105,7 @@ pub fn look(
         })
 }
 
-/// Searches an uploaded list, like [`look`]. A list that is not Unicode is read as Windows-1252. A
-/// wrong guess can miss an account, but cannot name a wrong one.
+/// Searches an uploaded list, like [`look`].
 ///
 /// # Errors
 /// [`FileFault`] if `list` is not a list of accounts, or is larger than 128 MiB after unpacking.
@@ -117,8 +115,7 @@ pub fn look_in(
     asked: BTreeSet<SubjectPseudonym>,
 ) -> Result<Looked, FileFault> {
     let list: Arc<[u8]> = decompress(list, UNPACKED_BYTES)?.into();
-    let encoding = std::str::from_utf8(&list).is_err().then_some(WINDOWS_1252);
-    let open = || Text::new(Box::new(Cursor::new(list.clone())), encoding);
+    let open = || Text::new(Box::new(Cursor::new(list.clone())), None);
     let fault = |error| FileFault::of_read(&error, 1);
     let head = open().and_then(text::head_of).map_err(fault)?;
     search(open().map_err(fault)?, ListForm::find(&head)?, key, asked)
@@ -294,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn an_uploaded_list_may_be_packed_or_in_a_code_page() {
+    fn an_uploaded_list_may_be_packed_or_have_a_byte_order_mark() {
         use std::io::Write;
 
         let key = PseudonymKey::new(1, [1; 32]);
@@ -306,12 +303,21 @@ mod tests {
         for list in [
             text.as_bytes().to_vec(),
             packed.clone(),
-            WINDOWS_1252.encode(text).0.into_owned(),
-            text::PlainEncoding::Utf16Le.encode(&format!("\u{feff}{text}")),
+            format!("\u{feff}{text}")
+                .encode_utf16()
+                .flat_map(u16::to_le_bytes)
+                .collect(),
         ] {
             let looked = look_in(list, &key, [pseudonym(&key, "jos\u{e9}")].into()).unwrap();
             assert!(looked.accounts.values().eq(["jos\u{e9}"]));
         }
+
+        let western = b"account\nalice\njos\xe9\n".to_vec();
+        let fault = look_in(western, &key, BTreeSet::new()).unwrap_err();
+        assert_eq!(
+            fault.to_string(),
+            "line 3: some characters are not valid UTF-8"
+        );
 
         let length = text.len() as u64;
         assert!(decompress(packed.clone(), length).is_ok());

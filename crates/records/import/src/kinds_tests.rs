@@ -400,7 +400,7 @@ async fn reasons_are_in_the_order_of_their_lines() {
 /// A user who opened the original in a spreadsheet must be able to open the refused rows in the
 /// same way.
 #[tokio::test]
-async fn refused_rows_are_written_as_the_original() {
+async fn refused_rows_keep_their_separator_and_are_utf8() {
     let text = TABLE.replace("+33199001202", "12").replace(',', ";");
     let utf16 = |text: &str| {
         text.encode_utf16()
@@ -423,7 +423,7 @@ async fn refused_rows_are_written_as_the_original() {
         (
             "Excel's Unicode text",
             utf16(&tabs),
-            utf16("\u{feff}refused\taccount\t"),
+            "\u{feff}refused\taccount\t".into(),
         ),
     ] {
         let world = World::new();

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A reason names a field, but never its value. Columns and JSON keys are renamed to the fields'
-//! names, and ignored ones are left out. A table keeps its separator and encoding. A time that
+//! names, and ignored ones are left out. A table keeps its separator, and is UTF-8. A time that
 //! could only be interpreted from its column or from an option is written in UTC. A line that is
 //! not a JSON object is kept in the field `text`. A cell that a spreadsheet would evaluate gets an
 //! apostrophe in front. An import removes it, because the column `refused` shows who wrote the
@@ -174,11 +174,6 @@ impl RefusedRows {
             self.write(line, &mut text)?;
         }
 
-        let bytes = match &self.table {
-            Some(table) => table.encoding.encode(&String::from_utf8_lossy(&text)),
-            None => text,
-        };
-
         let file = match &mut self.file {
             Some(file) => file,
             None => {
@@ -187,9 +182,9 @@ impl RefusedRows {
                 self.file.insert(options.open(&self.path)?)
             }
         };
-        file.write_all(&bytes)?;
+        file.write_all(&text)?;
         file.sync_data()?;
-        self.written.update(&bytes);
+        self.written.update(&text);
 
         self.save_checksum()
     }
@@ -203,7 +198,10 @@ impl RefusedRows {
             Column::Holds(field) => Some(field.name()),
             Column::LeftOut | Column::Unknown => None,
         });
-        text.extend_from_slice(table.encoding.mark().as_bytes());
+        // Without the mark, a spreadsheet assumes a legacy code page.
+        if !table.is_plain_utf8 {
+            text.extend_from_slice("\u{feff}".as_bytes());
+        }
         write_row(text, table.separator, once(REFUSED).chain(names))
     }
 

@@ -106,7 +106,7 @@ bailiwick_types::debug_as!(Line as line: "Line({}, {:?})", line.number, line.rec
 pub struct Reading {
     /// The mapping from the file's headings to fields.
     pub mapping: Mapping,
-    /// The file's encoding, if it is not Unicode.
+    /// The file's encoding, if it is not UTF-8 and has no byte order mark.
     pub encoding: Option<&'static Encoding>,
     /// The rounding detected in the file's account ids. Ids that it may have changed are refused.
     pub rounding: Option<Rounding>,
@@ -160,7 +160,7 @@ impl Source {
             }
             None => {
                 let layout = Layout::find(&head, &reading.mapping)?;
-                let table = TableForm::new(&layout, text.encoding());
+                let table = TableForm::new(&layout, text.is_plain_utf8());
                 (Box::new(Rows::new(text, layout)?), Some(table))
             }
         };

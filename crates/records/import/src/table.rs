@@ -21,7 +21,6 @@ use super::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
 use super::columns::{Column, Field, Mapping, folded, is_refusal_heading};
 use super::fault::FileFault;
 use super::source::{Line, Written};
-use super::text::PlainEncoding;
 use super::times::is_time;
 use super::written_value::{check_account, is_missing, plain_value, without_text_mark};
 
@@ -414,13 +413,13 @@ pub struct TableForm {
     pub columns: Vec<Column>,
     /// The byte that separates cells.
     pub separator: u8,
-    /// The table's text encoding.
-    pub encoding: PlainEncoding,
+    /// Whether the table is UTF-8 without a byte order mark.
+    pub is_plain_utf8: bool,
 }
 
 impl TableForm {
-    /// Creates the format of a table with this layout and encoding.
-    pub fn new(layout: &Layout, encoding: PlainEncoding) -> Self {
+    /// Creates the format of a table with this layout.
+    pub fn new(layout: &Layout, is_plain_utf8: bool) -> Self {
         Self {
             columns: layout.columns.clone(),
             // An unusual separator is recognised only from a `sep=` line above the heading, so use
@@ -430,7 +429,7 @@ impl TableForm {
             } else {
                 b','
             },
-            encoding,
+            is_plain_utf8,
         }
     }
 }

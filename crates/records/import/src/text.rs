@@ -1,15 +1,14 @@
-//! Reads a file as UTF-8 text with `\n` line ends. It handles gzip, UTF-16, byte order marks, and
-//! the line ends of Windows and old Macs.
+//! Reads a file, which may be gzipped, as text with `\n` line ends.
 //!
-//! A legacy code page cannot be detected from the bytes. Text that is not Unicode is therefore
-//! refused, with its line number, unless the caller names the encoding.
+//! The text is UTF-8, unless a byte order mark or the caller names another encoding. Nothing is
+//! guessed: bytes that are invalid in that encoding refuse the file, with their line number.
 
 use std::fs::File;
-use std::io::{BufRead, BufReader, Read};
+use std::io::{BufRead, BufReader, Cursor, Read};
 use std::path::Path;
 
 use bailiwick_daemon::failure::Failure;
-use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8};
 use flate2::bufread::MultiGzDecoder;
 
 use super::fault::FileFault;
@@ -18,8 +17,6 @@ use super::fault::FileFault;
 const PIECE: usize = 1 << 16;
 /// How much of a text is read to recognise its format.
 const HEAD: u64 = 1 << 16;
-/// A byte order mark in UTF-8. Concatenated files can have one in the middle.
-const MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 /// The magic bytes of gzip.
 pub(crate) const GZIP: [u8; 2] = [0x1f, 0x8b];
 /// The magic bytes of binary formats: spreadsheets, ZIP, zstd, bzip2, xz, Parquet, Avro and SQLite.
@@ -44,55 +41,6 @@ pub fn encoding(label: &str) -> Result<&'static Encoding, Failure> {
         let why = "the WHATWG Encoding Standard has no encoding of that name";
         Failure::usage(what, why, "use a name such as windows-1252 or utf-16le")
     })
-}
-
-/// An encoding that can be detected from a file's bytes, without an `--encoding` option.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum PlainEncoding {
-    /// UTF-8.
-    #[default]
-    Utf8,
-    /// UTF-8 with a byte order mark. Without the mark, spreadsheets assume a legacy code page.
-    MarkedUtf8,
-    /// Little-endian UTF-16 with a byte order mark.
-    Utf16Le,
-    /// Big-endian UTF-16 with a byte order mark.
-    Utf16Be,
-}
-
-impl PlainEncoding {
-    /// Returns the detectable encoding that is closest to a file's own. `head` is the file's first
-    /// bytes.
-    fn closest(encoding: &'static Encoding, head: &[u8]) -> Self {
-        match head {
-            [0xef, 0xbb, 0xbf, ..] => Self::MarkedUtf8,
-            [0xff, 0xfe, ..] => Self::Utf16Le,
-            [0xfe, 0xff, ..] => Self::Utf16Be,
-            _ if encoding == UTF_8 => Self::Utf8,
-            _ if encoding == UTF_16LE => Self::Utf16Le,
-            _ if encoding == UTF_16BE => Self::Utf16Be,
-            // A legacy code page cannot be detected from the bytes, so use UTF-8 with a mark
-            // instead.
-            _ => Self::MarkedUtf8,
-        }
-    }
-
-    /// Returns the byte order mark with which a text in this encoding begins, or an empty string.
-    pub fn mark(self) -> &'static str {
-        match self {
-            Self::Utf8 => "",
-            Self::MarkedUtf8 | Self::Utf16Le | Self::Utf16Be => "\u{feff}",
-        }
-    }
-
-    /// Encodes a text.
-    pub fn encode(self, text: &str) -> Vec<u8> {
-        match self {
-            Self::Utf8 | Self::MarkedUtf8 => text.as_bytes().to_vec(),
-            Self::Utf16Le => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-            Self::Utf16Be => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        }
-    }
 }
 
 /// Opens a file as text. A byte order mark takes precedence over the encoding `named`.
@@ -129,20 +77,17 @@ pub(crate) fn head_of(text: Text) -> std::io::Result<String> {
     Ok(String::from_utf8_lossy_owned(bytes))
 }
 
-/// Text that is decoded as it is read.
+/// Text that is decoded as it is read. Its last line always has a line end.
 pub struct Text {
     bytes: Box<dyn BufRead + Send>,
-    encoding: PlainEncoding,
     decoder: Decoder,
-    /// A buffer of decoded text, whose line ends are not converted yet.
-    decoded: Box<[u8]>,
-    from: usize,
-    to: usize,
+    is_plain_utf8: bool,
+    /// The text that is decoded, but not yet read.
+    piece: Cursor<String>,
+    /// The number of the line in which `piece` ends.
     line: u64,
-    /// Whether the next decoded byte starts a line.
-    begins_line: bool,
-    after_return: bool,
-    ends_in_line_end: bool,
+    /// The last character that was decoded.
+    last: char,
     is_over: bool,
 }
 
@@ -152,158 +97,91 @@ impl Text {
         named: Option<&'static Encoding>,
     ) -> std::io::Result<Self> {
         let head = bytes.fill_buf()?;
-        let encoding = match head {
-            _ if NO_TEXT.iter().any(|begin| head.starts_with(begin)) => {
-                let cause = "this is a spreadsheet, an archive or a database, not a text file";
-                let remedy = "unpack it, or save it as CSV (UTF-8), and import that file";
-                return Err(FileFault::new(1, cause, remedy).into());
-            }
-            // Detect UTF-16 without a byte order mark by its zero bytes, because a heading is
-            // ASCII.
-            [0, first, ..] if first.is_ascii_graphic() => UTF_16BE,
-            [first, 0, ..] if first.is_ascii_graphic() => UTF_16LE,
-            _ => named.unwrap_or(UTF_8),
-        };
+        if NO_TEXT.iter().any(|begin| head.starts_with(begin)) {
+            let cause = "this is a spreadsheet, an archive or a database, not a text file";
+            let remedy = "unpack it, or save it as CSV (UTF-8), and import that file";
+            return Err(FileFault::new(1, cause, remedy).into());
+        }
 
-        let plain = PlainEncoding::closest(encoding, head);
+        let encoding = named.unwrap_or(UTF_8);
         Ok(Self {
+            is_plain_utf8: encoding == UTF_8 && Encoding::for_bom(head).is_none(),
             bytes,
-            encoding: plain,
-            // A byte order mark takes precedence over the given encoding.
             decoder: encoding.new_decoder(),
-            decoded: vec![0; 3 * PIECE + 16].into(),
-            from: 0,
-            to: 0,
+            piece: Cursor::default(),
             line: 1,
-            begins_line: true,
-            after_return: false,
-            ends_in_line_end: true,
+            last: '\n',
             is_over: false,
         })
     }
 
-    /// Returns the encoding in which to write this file's refused rows.
-    pub fn encoding(&self) -> PlainEncoding {
-        self.encoding
+    /// Returns whether the file is UTF-8 without a byte order mark.
+    pub fn is_plain_utf8(&self) -> bool {
+        self.is_plain_utf8
     }
 
-    /// Builds the fault for invalid input that follows `decoded` valid bytes of the current chunk.
-    fn malformed_input_fault(&self, decoded: usize) -> FileFault {
-        let before = &self.decoded[..decoded];
-        let count = |end| before.iter().filter(|byte| **byte == end).count() as u64;
-        let feeds = count(b'\n');
-        let returns = count(b'\r');
-        let remedy = match feeds {
-            // Lone carriage returns suggest an old Mac, which also has its own encoding.
-            0 if returns > 0 => {
-                "name the file's encoding, such as --encoding macintosh, or save it as UTF-8"
-            }
-            _ => "name the file's encoding, such as --encoding windows-1252, or save it as UTF-8",
-        };
-        let name = self.decoder.encoding().name();
-        let cause = format!("some characters are not valid {name}");
-        FileFault::new(self.line + feeds.max(returns), cause, remedy)
-    }
-
-    /// Decodes the next chunk.
+    /// Decodes the next piece of the file.
     fn refill(&mut self) -> std::io::Result<()> {
-        (self.from, self.to) = (0, 0);
-        while self.to == 0 && !self.is_over {
-            let piece = self.bytes.fill_buf()?;
-            self.is_over = piece.is_empty();
-            let (result, read, written) = self.decoder.decode_to_utf8_without_replacement(
-                piece,
-                &mut self.decoded,
-                self.is_over,
-            );
-            self.bytes.consume(read);
+        let bytes = self.bytes.fill_buf()?;
+        self.is_over = bytes.is_empty();
 
-            if let DecoderResult::Malformed(..) = result {
-                return Err(self.malformed_input_fault(written).into());
-            }
+        // A byte becomes at most three, and the decoder may have kept a few of the last piece.
+        let mut decoded = String::with_capacity(3 * PIECE + 16);
+        let (result, read) = self.decoder.decode_to_string_without_replacement(
+            &bytes[..bytes.len().min(PIECE)],
+            &mut decoded,
+            self.is_over,
+        );
+        self.bytes.consume(read);
 
-            let decoded = &mut self.decoded[..written];
-            self.to = if decoded.contains(&MARK[0]) {
-                without_marks(decoded, self.begins_line)
-            } else {
-                written
-            };
-            if let Some(last) = self.decoded[..self.to].last() {
-                self.begins_line = matches!(last, b'\n' | b'\r');
-            }
+        let mut text = with_plain_lines(self.last, &decoded);
+        self.last = decoded.chars().next_back().unwrap_or(self.last);
 
-            // The output buffer can fill up, because each input byte can become up to three.
-            if result == DecoderResult::OutputFull {
-                self.is_over = false;
-            }
+        // Zero bytes are valid UTF-8, but no heading has them.
+        if self.line == 1 && text.lines().next().is_some_and(|line| line.contains('\0')) {
+            let cause = "the text has zero bytes, as UTF-16 without a byte order mark does";
+            let remedy =
+                "save the file as UTF-8, or import it with --encoding utf-16le or utf-16be";
+            return Err(FileFault::new(1, cause, remedy).into());
         }
 
+        self.line += text.bytes().filter(|byte| *byte == b'\n').count() as u64;
+        if let DecoderResult::Malformed(..) = result {
+            let name = self.decoder.encoding().name();
+            let cause = format!("some characters are not valid {name}");
+            let remedy = "save the file as UTF-8, or import it with the name of its encoding, \
+                          such as --encoding windows-1252 or --encoding macintosh";
+            return Err(FileFault::new(self.line, cause, remedy).into());
+        }
+
+        if self.is_over && !matches!(self.last, '\n' | '\r') {
+            text.push('\n');
+        }
+        self.piece = Cursor::new(text);
         Ok(())
     }
 }
 
-/// Removes byte order marks at the start of lines, in place, and returns the new length.
-fn without_marks(text: &mut [u8], mut begins_line: bool) -> usize {
-    let mut from = 0;
-    let mut to = 0;
-    while from < text.len() {
-        if begins_line && text[from..].starts_with(&MARK) {
-            from += MARK.len();
-            continue;
-        }
-        begins_line = matches!(text[from], b'\n' | b'\r');
-        text[to] = text[from];
-        (from, to) = (from + 1, to + 1);
+/// Converts the line ends of Windows and old Macs to `\n`, and removes the byte order marks that
+/// concatenated files have at the start of a line. `before` is the character before `text`.
+fn with_plain_lines(before: char, text: &str) -> String {
+    let mut text = format!("{before}{text}");
+    if text.contains('\r') {
+        text = text.replace("\r\n", "\n").replace('\r', "\n");
     }
-    to
+    if text.contains('\u{feff}') {
+        text = text.replace("\n\u{feff}", "\n");
+    }
+    text.remove(0);
+    text
 }
 
 impl Read for Text {
     fn read(&mut self, into: &mut [u8]) -> std::io::Result<usize> {
-        let mut written = 0;
-        while written == 0 && !into.is_empty() {
-            if self.from == self.to {
-                self.refill()?;
-            }
-
-            if self.from == self.to {
-                // Add a line end to the last line if it has none, which simplifies counting lines.
-                if self.ends_in_line_end {
-                    return Ok(0);
-                }
-                self.ends_in_line_end = true;
-                into[0] = b'\n';
-                return Ok(1);
-            }
-
-            let piece = &self.decoded[self.from..self.to];
-            let piece = &piece[..piece.len().min(into.len())];
-            if !self.after_return && !piece.contains(&b'\r') {
-                into[..piece.len()].copy_from_slice(piece);
-                self.line += piece.iter().filter(|byte| **byte == b'\n').count() as u64;
-                self.from += piece.len();
-                written = piece.len();
-            }
-
-            while written < into.len() && self.from < self.to {
-                let byte = self.decoded[self.from];
-                self.from += 1;
-                let after_return = std::mem::replace(&mut self.after_return, byte == b'\r');
-                if byte == b'\n' && after_return {
-                    continue;
-                }
-
-                into[written] = if byte == b'\r' { b'\n' } else { byte };
-                self.line += u64::from(into[written] == b'\n');
-                written += 1;
-            }
-
-            if written > 0 {
-                self.ends_in_line_end = into[written - 1] == b'\n';
-            }
+        while self.piece.fill_buf()?.is_empty() && !self.is_over {
+            self.refill()?;
         }
-
-        Ok(written)
+        self.piece.read(into)
     }
 }
 
@@ -350,10 +228,6 @@ mod tests {
                 "UTF-16, big end first",
                 utf16("\u{feff}account\njos\u{e9}", u16::to_be_bytes),
             ),
-            (
-                "UTF-16 without a mark",
-                utf16("account\njos\u{e9}", u16::to_le_bytes),
-            ),
             ("gzipped", gzipped(expected)),
             (
                 "gzipped in two parts",
@@ -362,18 +236,46 @@ mod tests {
         ] {
             assert_eq!(read(&bytes, None).as_deref(), Ok(expected), "{form}");
         }
+    }
 
-        let western = b"account\njos\xe9\n";
-        assert_eq!(read(western, Some("windows-1252")).as_deref(), Ok(expected));
-        assert_eq!(read(western, None).unwrap_err().line, 2);
+    #[test]
+    fn a_named_encoding_is_obeyed_unless_a_mark_names_another() {
+        let text = "account\njos\u{e9}\n";
+        for (bytes, named) in [
+            (b"account\njos\xe9\n".to_vec(), "windows-1252"),
+            (b"account\rjos\x8e\r".to_vec(), "macintosh"),
+            (utf16(text, u16::to_le_bytes), "utf-16le"),
+            (utf16(text, u16::to_be_bytes), "utf-16be"),
+            (format!("\u{feff}{text}").into(), "windows-1252"),
+        ] {
+            assert_eq!(read(&bytes, Some(named)).as_deref(), Ok(text), "{named}");
+        }
+    }
 
-        let mac = read(b"account\rjos\x8e\r", None).unwrap_err();
-        assert!(mac.line == 2 && mac.remedy.contains("macintosh"));
+    #[test]
+    fn no_other_encoding_is_guessed() {
+        let text = "account\njos\u{e9}\n";
+        for (bytes, line, cause) in [
+            (b"account\r\njos\xe9\r\n".to_vec(), 2, "not valid UTF-8"),
+            (b"account\rjos\x8e\r".to_vec(), 2, "not valid UTF-8"),
+            (b"account\njos\xc3".to_vec(), 2, "not valid UTF-8"),
+            (utf16(text, u16::to_le_bytes), 1, "UTF-16 without"),
+            (utf16("account\nzoe", u16::to_be_bytes), 1, "UTF-16 without"),
+        ] {
+            let fault = read(&bytes, None).unwrap_err();
+            assert!(fault.line == line && fault.cause.contains(cause), "{fault}");
+            assert!(fault.remedy.contains("--encoding"), "{}", fault.remedy);
+        }
+    }
 
-        // The file of refused rows must be readable without naming an encoding.
-        let named = encoding("windows-1252").unwrap();
-        let beside = PlainEncoding::closest(named, western);
-        assert_eq!(beside, PlainEncoding::MarkedUtf8);
+    #[test]
+    fn a_piece_may_end_at_any_byte() {
+        let bytes = "\u{feff}a\r\n\u{feff}\u{e9}\r\r\n\u{feff}b\rc".as_bytes();
+        for size in 1..bytes.len() {
+            let pieces = Box::new(BufReader::with_capacity(size, bytes));
+            let text = std::io::read_to_string(Text::new(pieces, None).unwrap()).unwrap();
+            assert_eq!(text, "a\n\u{e9}\n\nb\nc\n", "{size}");
+        }
     }
 
     fn gzipped(text: &str) -> Vec<u8> {

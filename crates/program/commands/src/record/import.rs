@@ -38,7 +38,8 @@ use selection::{Selection, Start};
 /// The description of the file formats in `bailiwick record import --help`.
 pub(super) const IMPORT_HELP: &str = "\
 A file is a table with a heading (CSV; separated by commas, semicolons, tabs or |, or by the character that a first line \
-such as sep=^ names) or JSON (one object per line, or an array of objects), in UTF-8 or UTF-16, plain or gzipped.
+such as sep=^ names) or JSON (one object per line, or an array of objects), plain or gzipped. It is UTF-8, \
+unless a byte order mark or --encoding says otherwise.
 
 Columns, in any order; upper and lower case, spaces and underscores do not matter:
   account                        the account id at the service
@@ -108,7 +109,8 @@ pub struct ImportOptions {
     /// Ignore all columns that are not fields of a record.
     #[arg(long)]
     pub ignore_unknown: bool,
-    /// The encoding of a file that is not Unicode, such as windows-1252.
+    /// The encoding of a file that is not UTF-8 and has no byte order mark, such as windows-1252 or
+    /// utf-16le.
     #[arg(long, value_name = "NAME")]
     pub encoding: Option<String>,
     /// What its times mean.
