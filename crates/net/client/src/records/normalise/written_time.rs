@@ -90,7 +90,7 @@ impl WrittenTime {
         let (half, rest) = half_of_day(rest.trim_start());
         let offset = match rest {
             "" => None,
-            rest => Some(offset_and_name(rest)?),
+            rest => Some(leading_offset(rest)?),
         };
 
         Some(Self {
@@ -308,20 +308,32 @@ fn time_of_day(clock: &str, half: Option<Half>) -> Option<Time> {
     .ok()
 }
 
-/// Parses a UTC offset, and ignores a zone name after it, as in
-/// `GMT+0100 (Central European Standard Time)`.
-fn offset_and_name(text: &str) -> Option<UtcOffset> {
-    let (distance, name) = text.split_at(text.find([' ', '[', '(']).unwrap_or(text.len()));
-    let name = name.trim();
-    let is_name = name.bytes().all(|byte| byte.is_ascii_alphabetic())
-        || name.starts_with('[') && name.ends_with(']')
-        || name.starts_with('(') && name.ends_with(')');
-    let distance = ["GMT", "UTC"]
+/// Parses a UTC offset, and ignores the text after it, such as a zone's name or the reading of Go's
+/// monotonic clock. Returns `None` if that text may change the time.
+fn leading_offset(text: &str) -> Option<UtcOffset> {
+    let end = text.find(|c: char| c.is_whitespace() || matches!(c, '[' | '(' | ','));
+    let (written, rest) = text.split_at(end.unwrap_or(text.len()));
+    let written = ["GMT", "UTC"]
         .iter()
-        .find_map(|prefix| distance.strip_prefix(prefix))
+        .find_map(|prefix| written.strip_prefix(prefix))
         .filter(|rest| !rest.is_empty())
-        .unwrap_or(distance);
-    is_name.then(|| offset(distance)).flatten()
+        .unwrap_or(written);
+    let found = offset(written)?;
+
+    let rest = rest.trim_start_matches(',').trim();
+    let next = rest.split_whitespace().next().unwrap_or_default();
+    let is_clear = if rest.is_empty() || rest.starts_with(['[', '(']) {
+        true
+    } else if rest.starts_with(char::is_alphabetic) {
+        let is_half_of_day = matches!(half_of_day(next), (Some(_), ""));
+        // Windows calls the British summer time `GMT Daylight Time`.
+        let is_part_of_name = !written.starts_with(['+', '-']) && next != rest;
+        !is_half_of_day && !is_part_of_name
+    } else {
+        // A zone without a name has its offset for a name, as in `-0300 -03`.
+        offset(next) == Some(found)
+    };
+    is_clear.then_some(found)
 }
 
 /// Parses a UTC offset: `Z`, `UTC`, `GMT`, `+01`, `+0100` or `+01:00`.
@@ -456,6 +468,30 @@ mod tests {
     }
 
     #[test]
+    fn a_clear_offset_is_read_whatever_follows_it() {
+        for (rest, expected) in [
+            ("+0100 CET m=+12.500000001", offset!(+1)),
+            ("-0300 -03", offset!(-3)),
+            ("-0300 -03 m=-0.5", offset!(-3)),
+            ("+0545 +0545", offset!(+5:45)),
+            ("+0000 +0000", UtcOffset::UTC),
+            ("-0400 AMT", offset!(-4)),
+            ("+01:00 Europe/Berlin", offset!(+1)),
+            ("+01:00, Central European Time", offset!(+1)),
+            ("GMT+0100 (GMT Daylight Time)", offset!(+1)),
+            ("UTC Etc/UTC", UtcOffset::UTC),
+        ] {
+            let written = WrittenTime::parse(&format!("2026-12-20 08:00:05.25 {rest}"));
+            let expected = WrittenTime {
+                date: WrittenDate::Plain(DAY),
+                time_of_day: Some(time!(08:00:05.25)),
+                offset: Some(expected),
+            };
+            assert_eq!(written, Some(expected), "{rest}");
+        }
+    }
+
+    #[test]
     fn other_texts_do_not_parse() {
         for text in [
             "",
@@ -466,6 +502,11 @@ mod tests {
             "20.12. 08:00",
             "20. 12. 2026.5",
             "20.12.2026 08:00 +0100 +0200",
+            "20.12.2026 08:00 +05 30",
+            "20.12.2026 08:00 UTC +1",
+            "20.12.2026 08:00 UTC \u{2212}3",
+            "20.12.2026 08:00 +0100 PM",
+            "20.12.2026 08:00 GMT Daylight Time",
             "31-NOV-2026",
             "20-DEZ-2026",
             "20.12.2026 08:60",
