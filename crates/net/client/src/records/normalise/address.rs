@@ -303,8 +303,16 @@ fn special_v6(address: Ipv6Addr) -> SpecialRange {
         [0xfe80..=0xfebf, ..] => Some(LINK_LOCAL),
         [0xff00..=0xffff, ..] => Some(MULTICAST),
         [0x2001, 0xdb8, ..] | [0x3fff, 0..=0xfff, ..] => Some(DOCUMENTED),
-        // Protocol assignments (Teredo, ORCHID, benchmarks) and 6to4 hide the subscriber's address.
-        [0x2001, 0..=0x1ff, ..] | [0x2002, ..] => Some(RESERVED),
+        [0x2001, 0, ..] => Some((
+            Code::Reserved,
+            "an address of a Teredo tunnel: give the subscriber's public IPv4 address",
+        )),
+        [0x2002, ..] => Some((
+            Code::Reserved,
+            "an address of a 6to4 tunnel: give the subscriber's public IPv4 address",
+        )),
+        // Other protocol assignments, such as ORCHID and benchmarks.
+        [0x2001, 1..=0x1ff, ..] => Some(RESERVED),
         [0x2000..=0x3fff, ..] => None,
         // Only 2000::/3 is global unicast.
         _ => Some(RESERVED),

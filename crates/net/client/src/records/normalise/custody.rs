@@ -179,15 +179,30 @@ impl Rules {
 /// Parses an ISO 3166-1 alpha-2 code, in upper or lower case.
 pub(super) fn parse_residence(text: &str) -> Result<Jurisdiction, FieldError> {
     use ParseJurisdictionError as Reason;
-    let parsed = text
-        .parse::<Jurisdiction>()
-        .or_else(|_| text.to_ascii_uppercase().parse());
-    parsed.map_err(|reason: Reason| {
-        let code = match &reason {
-            Reason::European => Code::EuropeanUnion,
-            Reason::UnitedKingdom => Code::UnitedKingdom,
-            Reason::Unassigned => Code::Unassigned,
+    // Nearly every code is in capitals already, and then needs no allocation.
+    if let Ok(country) = text.parse() {
+        return Ok(country);
+    }
+
+    let upper = text.to_ascii_uppercase();
+    upper.parse().map_err(|reason: Reason| {
+        let (code, message) = match (&reason, upper.as_str()) {
+            (Reason::European, _) => (Code::EuropeanUnion, reason.to_string()),
+            (Reason::UnitedKingdom, _) => (Code::UnitedKingdom, reason.to_string()),
+            (Reason::Unassigned, "T1") => (Code::Unassigned, not_a_country("the Tor network")),
+            (Reason::Unassigned, "XX" | "ZZ") => {
+                (Code::Unassigned, not_a_country("an unknown place"))
+            }
+            (Reason::Unassigned, _) => {
+                let message = "not a country's code: use one of ISO 3166-1 alpha-2, such as DE";
+                (Code::Unassigned, message.to_owned())
+            }
         };
-        fault("residence", code, &reason.to_string())
+        fault("residence", code, &message)
     })
+}
+
+/// Describes a code that geolocation services write in place of a country.
+fn not_a_country(meaning: &str) -> String {
+    format!("this code stands for {meaning}, not for a country: give the user's own residence")
 }

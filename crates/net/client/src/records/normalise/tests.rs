@@ -11,7 +11,7 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::{
     CustodyBasis, NormalisedRecord, RangePolicy, RecordRow, Rules, Unserved, format_record_id,
-    may_be_phone, normalise, parse_batch, parse_record, parse_record_id,
+    may_be_phone, normalise, parse_address, parse_batch, parse_record, parse_record_id,
 };
 
 fn now() -> Timestamp {
@@ -85,6 +85,26 @@ fn refused(input: RecordInput, field: &str, code: &str, value: &str) {
             !error.message.contains(value),
             "{code} repeats its value: {error}"
         );
+    }
+}
+
+#[test]
+fn a_refusal_names_a_tunnel_or_the_meaning_of_a_code() {
+    for (address, cause) in [
+        ("2001:0:4136:e378::1", "Teredo"),
+        ("2002:c000:207::1", "6to4"),
+        ("2001:2::1", "a reserved address"),
+    ] {
+        let error = parse_address("ip.address", address, RangePolicy::default()).expect_err(cause);
+        assert!(error.message.contains(cause), "{error}");
+    }
+    for (residence, cause) in [
+        ("t1", "Tor"),
+        ("xx", "an unknown place"),
+        ("qq", "not a country's code"),
+    ] {
+        let error = super::custody::parse_residence(residence).expect_err(cause);
+        assert!(error.message.contains(cause), "{error}");
     }
 }
 
