@@ -106,6 +106,12 @@ impl Field {
         )
     }
 
+    /// Returns whether the field's value is a time.
+    pub(super) fn is_time(self) -> bool {
+        use Field::{ConfirmedAt, EndedAt, SeenAt, Since};
+        matches!(self, ConfirmedAt | SeenAt | EndedAt | Since)
+    }
+
     fn named(heading: &str) -> Option<Self> {
         let heading = folded(heading);
         let is_it = |(_, name, path): &&(Self, &str, &str)| {

@@ -708,6 +708,10 @@ async fn documents_of_databases_are_records() {
             r#"{"account":"a","residence":"FR","ip":{"address":"203.0.113.7","port":51234,"transport":"tcp","event":"login","seen_at":{"$date":"2026-12-21T08:01:00Z"}}}"#,
         ),
         (
+            "Firestore",
+            r#"{"account":"a","residence":"FR","address":"203.0.113.7","port":51234,"seen_at":{"_seconds":1797840060,"_nanoseconds":0}}"#,
+        ),
+        (
             "BigQuery",
             r#"{"account":"a","residence":"FR","ip":{"address":"203.0.113.7","port":"51234","transport":"tcp","event":"login","seen_at":"2026-12-21 08:01:00 UTC"}}"#,
         ),

@@ -3,7 +3,8 @@
 //!
 //! Each object is either a record as in the edge's API, or has a table's columns as its fields:
 //! `{"account": .., "phone": "+33..", "confirmed_at": ..}`. Values may be written as databases
-//! export them, such as numbers in strings, or MongoDB's `{"$date": ..}`.
+//! export them, such as numbers in strings, MongoDB's `{"$date": ..}`, or Firestore's
+//! `{"_seconds": .., "_nanoseconds": ..}`.
 
 use std::io::BufRead;
 
@@ -294,7 +295,7 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
     } in leaves
     {
         let Column::Holds(field) = column else {
-            return Err(unknown_field_error(&path));
+            return Err(unknown_field_error(&path, mapping));
         };
 
         let text = text_of(field, value)?;
@@ -355,7 +356,19 @@ fn shown_path(path: &str) -> Option<String> {
 }
 
 /// Builds the error for an unknown field.
-fn unknown_field_error(path: &str) -> FieldError {
+fn unknown_field_error(path: &str, mapping: &Mapping) -> FieldError {
+    let mut outer = path
+        .match_indices('.')
+        .map(|(end, _)| mapping.column(&path[..end]));
+    // Only `phone` may be an object, as it is in the API.
+    if let Some(Column::Holds(field)) =
+        outer.find(|column| matches!(column, Column::Holds(field) if *field != Field::Phone))
+    {
+        let message = "expected a text or a number, not an object: name the value inside it with \
+                       --map 'OUTER.INNER=FIELD'";
+        return FieldError::new(field.name(), FieldErrorCode::WrongType, message);
+    }
+
     let name = shown_path(path).map_or_else(String::new, |shown| format!(" {shown}"));
     let message = format!(
         "unknown field{name}: ignore it with --ignore-unknown, or say what it contains with --map \
@@ -424,7 +437,16 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
         let is_document_id = column == Column::Holds(Field::Id) && value.get("$oid").is_some();
         match without_type_wrappers(value) {
             _ if is_document_id || mapping.leaves_out(&path) => {}
-            Value::Object(object) => add_leaves(leaves, &path, object, mapping),
+            Value::Object(object) => match unix_time(&object) {
+                Some(time) if matches!(column, Column::Holds(field) if field.is_time()) => {
+                    leaves.push(Leaf {
+                        column,
+                        path,
+                        value: time.into(),
+                    });
+                }
+                _ => add_leaves(leaves, &path, object, mapping),
+            },
             Value::Null if !matches!(column, Column::Holds(field) if mapping.keeps_empty(field)) => {
             }
             _ if column == Column::LeftOut => {
@@ -440,6 +462,22 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
             }),
         }
     }
+}
+
+/// Converts a time that has its seconds and nanoseconds in two fields, as in Firestore and Protocol
+/// Buffers, to a Unix time with a fraction.
+fn unix_time(object: &Map<String, Value>) -> Option<String> {
+    let mut seconds = None;
+    let mut nanoseconds = 0;
+    for (name, value) in object {
+        let number = || value.as_u64().or_else(|| value.as_str()?.parse().ok());
+        match name.trim_start_matches('_') {
+            "seconds" => seconds = Some(number()?),
+            "nanoseconds" | "nanos" => nanoseconds = number().filter(|n| *n < 1_000_000_000)?,
+            _ => return None,
+        }
+    }
+    Some(format!("{}.{nanoseconds:09}", seconds?))
 }
 
 /// Removes MongoDB's type wrappers from a value, as in
@@ -529,6 +567,11 @@ mod tests {
                 "account",
                 "--map 'NAME=account'",
             ),
+            (
+                FLAT.replace("null", "{\"value\":443}"),
+                "port",
+                "not an object",
+            ),
             (long, "record", "an object of its own"),
             (
                 "{\"account\": nobody}".to_owned(),
@@ -556,6 +599,25 @@ mod tests {
             (ip.transport, ip.event),
             (TransportProtocol::Tcp, IpEvent::Login)
         );
+    }
+
+    #[test]
+    fn a_time_may_have_its_seconds_and_nanoseconds_in_two_fields() {
+        for (time, expected) in [
+            (
+                r#"{"_seconds":1797840060,"_nanoseconds":5000000}"#,
+                "1797840060.005000000",
+            ),
+            (
+                r#"{"seconds":"1797840060","nanos":7}"#,
+                "1797840060.000000007",
+            ),
+            (r#"{"_seconds":1797840060}"#, "1797840060.000000000"),
+        ] {
+            let text = format!(r#"{{"account":"a","address":"192.0.2.7","seen_at":{time}}}"#);
+            let record = objects(&text)[0].as_ref().unwrap().record.clone().unwrap();
+            assert_eq!(record.ip.unwrap().seen_at, expected);
+        }
     }
 
     #[test]
