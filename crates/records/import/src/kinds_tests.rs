@@ -383,6 +383,32 @@ async fn one_bad_row_is_refused_alone_and_by_its_line() {
     assert_eq!(summary.reasons[0].first_line, 3);
 }
 
+/// An edge refuses a whole call that is too large, so such a row must never be part of one.
+#[test]
+fn an_oversized_cell_is_refused_before_it_is_sent() {
+    for (value, long, field) in [
+        ("acc-02", "a".repeat(3 << 20), "account"),
+        ("+33199001202", "1".repeat(3000), "phone"),
+        // JSON needs six bytes for each of these.
+        ("acc-02", "\u{1}".repeat(500), "account"),
+    ] {
+        let world = World::new();
+        let path = world.write(TABLE.replace(value, &long).as_bytes());
+        let refused: Vec<_> = super::source::Source::open(&path)
+            .unwrap()
+            .map(Result::unwrap)
+            .filter_map(|line| Some((line.number, line.record.err()?)))
+            .collect();
+        let [(3, error)] = &refused[..] else {
+            panic!("{field}: {refused:?}");
+        };
+        assert_eq!(
+            (error.field.as_str(), error.code.as_str()),
+            (field, "too_long")
+        );
+    }
+}
+
 #[tokio::test]
 async fn reasons_are_in_the_order_of_their_lines() {
     let text = TABLE

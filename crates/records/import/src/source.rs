@@ -7,8 +7,9 @@
 use std::io::BufReader;
 use std::path::Path;
 
-use bailiwick_api::edge::{FieldError, RecordInput};
+use bailiwick_api::edge::{FieldError, FieldErrorCode, RecordInput};
 use bailiwick_api::number_rows::rival_numbers;
+use bailiwick_client::normalise::RECORD_BYTES;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_types::Digest;
 use csv::StringRecord;
@@ -236,6 +237,13 @@ impl Iterator for Source {
             *record = Err(rival_numbers("number"));
         }
 
+        if let Ok(Line { record, .. }) = &mut line
+            && let Ok(read) = record
+            && let Err(error) = check_size(read, &self.reading.mapping)
+        {
+            *record = Err(error);
+        }
+
         self.position += 1;
         if let (Ok(line), Some(salt)) = (&mut line, &self.salt)
             && let Ok(record) = &mut line.record
@@ -247,4 +255,35 @@ impl Iterator for Source {
 
         Some(line)
     }
+}
+
+/// Refuses a record that is too large for an edge, and names its longest field. Such records could
+/// take a call past its own limit, and the edge would then refuse the whole batch.
+fn check_size(record: &RecordInput, mapping: &Mapping) -> Result<(), FieldError> {
+    if serde_json::to_vec(record).is_ok_and(|json| json.len() <= RECORD_BYTES) {
+        return Ok(());
+    }
+
+    let id = if mapping.has_numbers() {
+        Field::FormerCustody
+    } else {
+        Field::Id
+    };
+    let phone = record.phone.as_ref();
+    let ip = record.ip.as_ref();
+    let longest = [
+        (id, record.id.as_ref()),
+        (Field::Account, Some(&record.account)),
+        (Field::Residence, record.residence.as_ref()),
+        (Field::Phone, phone.map(|phone| &phone.number)),
+        (mapping.phone_time(), phone.map(|phone| &phone.confirmed_at)),
+        (Field::Address, ip.map(|ip| &ip.address)),
+        (Field::SeenAt, ip.map(|ip| &ip.seen_at)),
+    ]
+    .into_iter()
+    .max_by_key(|(_, value)| value.map(String::len))
+    .map_or("record", |(field, _)| field.name());
+
+    let message = format!("the value is too long: a whole record has at most {RECORD_BYTES} bytes");
+    Err(FieldError::new(longest, FieldErrorCode::TooLong, &message))
 }
