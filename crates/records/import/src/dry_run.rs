@@ -16,7 +16,7 @@ use super::edge_sink::{ending, endings};
 use super::number_rows;
 use super::source::{Line, Source};
 use super::times::ShownOrder;
-use super::transfer::{Places, Summary, is_fallback};
+use super::transfer::{Places, Summary};
 
 /// The number of rows to show as a sample.
 const SHOWN: usize = 5;
@@ -125,16 +125,19 @@ async fn check_rows(
             };
 
             let row = line.record.as_ref().ok().filter(is_ending).cloned();
-            let answer = match line.record {
+            let answer = match &line.record {
                 Ok(record) if record.id.is_some() && source.has_records() => {
                     answers.next().map(|answer| ids.check(answer))
                 }
                 Ok(_) => answers.next(),
-                Err(error) => Some(refused_record(error)),
+                Err(error) => Some(refused_record(error.clone())),
             };
 
             // There is one answer for each record.
             if let Some(answer) = answer {
+                if let (Ok(record), None) = (&line.record, &answer.error) {
+                    checked.refused.fallback.add(answer.basis, record);
+                }
                 checked.add(line.number, answer, row.map(ending));
             }
         }
@@ -191,7 +194,6 @@ impl Checked {
             None => {
                 self.records += 1;
                 self.places.add(checked.custody);
-                self.refused.fallback += u64::from(is_fallback(checked.basis));
             }
         }
         if self.first.len() < SHOWN {

@@ -21,6 +21,7 @@ pub mod dry_run;
 pub mod edge_sink;
 #[cfg(test)]
 mod fake_edge;
+pub mod fallback;
 pub mod fault;
 pub mod journal;
 #[cfg(test)]

@@ -15,8 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bailiwick_api::edge::{
-    BATCH_RECORDS, CustodyBasis, FieldError, FieldErrorCode, RecordInput, RecordResult,
-    RecordStatus,
+    BATCH_RECORDS, FieldError, FieldErrorCode, RecordInput, RecordResult, RecordStatus,
 };
 use bailiwick_client::normalise::parse_instant;
 use bailiwick_daemon::failure::{Failure, FailureKind};
@@ -26,6 +25,7 @@ use serde::Serialize;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::Instant;
 
+use super::fallback::Fallback;
 use super::fault::FileFault;
 use super::journal::Journal;
 use super::refused::{RefusedLine, RefusedRows};
@@ -85,9 +85,9 @@ pub struct Summary {
     pub unknown: u64,
     /// The jurisdictions of the records that were stored now or before.
     pub places: Places,
-    /// How many of the stored records went to the edge's fallback jurisdiction, because neither a
-    /// residence nor a phone number led to a jurisdiction that the cluster serves.
-    pub fallback: u64,
+    /// The stored records that went to the edge's fallback jurisdiction.
+    #[serde(flatten)]
+    pub fallback: Fallback,
     /// Why rows were refused.
     pub reasons: Vec<Reason>,
     /// The earliest and the latest date of the rows that this run or an interrupted one has sent. Even
@@ -97,14 +97,6 @@ pub struct Summary {
     /// The former custodies that those rows name, as they are written.
     #[serde(skip)]
     pub former_custodies: BTreeSet<String>,
-}
-
-/// Returns whether a record goes to the jurisdiction that the edge's configuration calls `unknown`.
-pub(super) fn is_fallback(basis: Option<CustodyBasis>) -> bool {
-    matches!(
-        basis,
-        Some(CustodyBasis::Unknown | CustodyBasis::Unserved | CustodyBasis::Unplanned)
-    )
 }
 
 /// Returns whether a row was refused because its account has been deleted or erased.
@@ -159,7 +151,7 @@ impl Summary {
         self.stored += batch.stored;
         self.duplicate += batch.duplicate;
         self.unknown += batch.unknown;
-        self.fallback += batch.fallback;
+        self.fallback.merge(&batch.fallback);
         for (jurisdiction, count) in &batch.places.0 {
             *self.places.0.entry(jurisdiction.clone()).or_default() += count;
         }
@@ -233,7 +225,7 @@ struct BatchResults {
     refused: Vec<RefusedLine>,
     unknown: u64,
     places: Places,
-    fallback: u64,
+    fallback: Fallback,
     /// The jurisdictions that the results name, also those of refused rows.
     jurisdictions: BTreeSet<Jurisdiction>,
 }
@@ -531,7 +523,7 @@ impl Batch {
                 RecordStatus::Stored | RecordStatus::Duplicate
             ) {
                 self.answered.places.add(result.custody);
-                self.answered.fallback += u64::from(is_fallback(result.basis));
+                self.answered.fallback.add(result.basis, &row.record);
             }
 
             match result.status {

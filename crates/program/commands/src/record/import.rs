@@ -16,6 +16,7 @@ use bailiwick_daemon::terminal;
 use bailiwick_import::columns::Mapping;
 use bailiwick_import::dry_run::{Checked, check, check_endings};
 use bailiwick_import::edge_sink::EdgeSink;
+use bailiwick_import::fallback::Fallback;
 use bailiwick_import::journal::{Journal, check_folder};
 use bailiwick_import::refused::RefusedRows;
 use bailiwick_import::rivals::Rivals;
@@ -220,7 +221,7 @@ pub(super) async fn run(
                 survey.without_number, survey.rows
             ));
         }
-        note_fallback(checked.refused.fallback, "would go");
+        note_fallback(&checked.refused.fallback, "would go");
 
         return refused_rows(
             &checked.refused,
@@ -281,7 +282,7 @@ pub(super) async fn run(
         terminal::note(&selection.advice());
     }
 
-    note_fallback(summary.fallback, "went");
+    note_fallback(&summary.fallback, "went");
     if summary.unknown > 0 {
         return Err(Failure::new(
             FailureKind::Unknown,
@@ -383,12 +384,11 @@ fn note_unsearchable(survey: &Survey, edge: &CheckReply) {
     }
 }
 
-/// Tells the user how many records have no country that the cluster serves.
-fn note_fallback(records: u64, go: &str) {
-    if records > 0 {
+/// Tells the user how many records go to the fallback jurisdiction, and why.
+fn note_fallback(fallback: &Fallback, go: &str) {
+    for (records, reason) in fallback.reasons() {
         terminal::note(&format!(
-            "{records} of the records {go} to the edge's fallback jurisdiction, because no residence or phone \
-             number places them"
+            "{records} of the records {go} to the edge's fallback jurisdiction, because {reason}"
         ));
     }
 }
