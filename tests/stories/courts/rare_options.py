@@ -79,6 +79,23 @@ def check_import(services: Services) -> None:
     assert len(shown(services, "intake-1", *listing, "--limit", "1")) == 1
 
 
+def check_doubtful_import(services: Services) -> None:
+    """An export with apostrophes, a failed login and addresses that end in zero stops until each is explained."""
+    events = [("192.0.2.0", "LOGIN"), ("198.51.100.0", "LOGIN"), ("203.0.113.0", "LOGIN"), ("192.0.2.9", "LOGIN_ERROR")]
+    rows = [f"'sms|marked,'DE,'{address},{days_ago(45)},'{event}" for address, event in events]
+    file = services.folder / "events.csv"
+    file.write_text("\n".join(["account,residence,address,seen_at,type", *rows]))
+
+    options = [["--apostrophes", "all"], ["--skip-check", "address"], ["--only", "type=LOGIN"]]
+    command = ["record", "import", file, "--ignore-unknown"]
+    for missing in options:
+        given = [word for option in options if option != missing for word in option]
+        done = services.attempt("backend-1", *command, *given)
+        assert done.returncode == 2 and missing[0] in done.stderr, f"{missing}: {done.stderr}"
+    assert shown(services, "backend-1", *command, *(word for option in options for word in option))["stored"] == 3
+    assert len(shown(services, "intake-1", "record", "list", "--subject", "sms|marked", "--jurisdiction", "DE")) == 3
+
+
 def check_retraction_limits(services: Services) -> None:
     """The kinds and dates of a retraction limit the records that it counts."""
     store_number(services, "limited", "+496990009011")
@@ -203,6 +220,7 @@ def check_kept_days(services: Services) -> None:
 
 def check_options(services: Services) -> None:
     check_import(services)
+    check_doubtful_import(services)
     check_retraction_limits(services)
     check_conversion(services)
     check_unpacking(services)

@@ -9,6 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Cursor, Read};
+use std::iter::once;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -162,7 +163,9 @@ fn search(
         let account = cells.get(form.column).unwrap_or_default();
         check_value(account, Field::Account, line)?;
 
-        for spelling in stored_spellings(account) {
+        // Some exports put an apostrophe before each id.
+        let unmarked = account.strip_prefix('\'');
+        for spelling in once(account).chain(unmarked).flat_map(stored_spellings) {
             let subject = pseudonym(key, &spelling);
             if asked.remove(&subject) {
                 looked.accounts.insert(subject, spelling);
@@ -277,6 +280,7 @@ mod tests {
             "name,account\n\"Berlin, Zoe\",zoe\n5\" pipe,jos\u{e9}\n",
             "Users\n\nname,account\n\"Zoe\nBerlin\", \"zoe\"\n,jos\u{e9}\n",
             "'account';'name'\n'jos\u{e9}';'O''Hara; Jos\u{e9}'\n'zoe';\n",
+            "user_id,name\n\"'zoe\",\"'Z\"\n\"'jos\u{e9}\",\"'J\"\n",
             "Konto;Name\r\nzoe;Zoe\r\njos\u{e9};J\r\n",
             "Export\nBenutzername;Konto-ID\nZ;zoe\nJ;jos\u{e9}\n",
             "Nom,Identifiant du compte\nZ,zoe\nJ,jos\u{e9}\n",

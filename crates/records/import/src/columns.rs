@@ -11,8 +11,10 @@ use bailiwick_api::edge::{FieldError, FieldErrorCode, PhoneInput, RecordInput};
 use bailiwick_client::normalise::RecordRow;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_locks::lock;
+use clap::ValueEnum;
 
 use super::number_rows;
+use super::outcome::comparable;
 
 /// The column with the reason in a file of refused rows; an import ignores it.
 pub const REFUSED: &str = "refused";
@@ -150,13 +152,27 @@ pub enum Column {
     Unknown,
 }
 
-/// The meaning of headings, as given with `--map`.
+/// The texts before which an export has put an apostrophe, so that no spreadsheet evaluates them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Apostrophes {
+    /// Every text.
+    All,
+    /// Only texts that begin with =, +, - or @.
+    Formulas,
+}
+
+/// What the user has said about a file's columns, with `--map` and similar options.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mapping {
     said: BTreeMap<String, ColumnOverride>,
     ignores_unknown: bool,
     has_endings: bool,
     has_numbers: bool,
+    apostrophes: Option<Apostrophes>,
+    /// The values that a row must have to be imported, by their [`folded`] headings.
+    only: BTreeMap<String, BTreeSet<String>>,
+    /// The [`folded`] headings of the columns that the user has declared sound.
+    unchecked: BTreeSet<String>,
     ignored: IgnoredColumns,
 }
 
@@ -273,6 +289,66 @@ impl Mapping {
         self.has_numbers
     }
 
+    /// Sets which texts have an apostrophe that is not part of their value.
+    #[must_use]
+    pub fn with_apostrophes(self, apostrophes: Option<Apostrophes>) -> Self {
+        Self {
+            apostrophes,
+            ..self
+        }
+    }
+
+    pub(crate) fn apostrophes(&self) -> Option<Apostrophes> {
+        self.apostrophes
+    }
+
+    /// Parses `--only` options. A row is imported if each of their columns has one of the values
+    /// that they give for it.
+    ///
+    /// # Errors
+    /// Returns a usage [`Failure`] if an option is not of the form `HEADING=VALUE`.
+    pub fn with_only(mut self, conditions: &[String]) -> Result<Self, Failure> {
+        for text in conditions {
+            let (heading, value) = text.split_once('=').ok_or_else(|| {
+                Failure::usage(
+                    format!("--only {text} does not name a value"),
+                    "it has no equals sign",
+                    "write it like this: --only 'type=LOGIN'",
+                )
+            })?;
+            let values = self.only.entry(folded(heading)).or_default();
+            values.insert(comparable(value));
+        }
+        Ok(self)
+    }
+
+    pub(crate) fn only(&self) -> &BTreeMap<String, BTreeSet<String>> {
+        &self.only
+    }
+
+    /// Sets the columns that are imported even if they look wrong as a whole. Each is named by its
+    /// heading or its field.
+    #[must_use]
+    pub fn with_skipped_checks(self, columns: &[String]) -> Self {
+        Self {
+            unchecked: columns.iter().map(|column| folded(column)).collect(),
+            ..self
+        }
+    }
+
+    /// Returns whether the user has declared the column with this [`folded`] heading sound.
+    pub(crate) fn skips_check(&self, heading: &str) -> bool {
+        self.unchecked.contains(heading)
+    }
+
+    /// Returns whether the user has declared the column of this field sound.
+    pub(crate) fn skips_check_of(&self, field: Field) -> bool {
+        self.unchecked.iter().any(|heading| {
+            let said = self.said.get(heading).map(|said| said.column);
+            said == Some(Column::Holds(field)) || self.field(heading) == Some(field)
+        })
+    }
+
     /// Returns whether an empty value of this field says something, and so differs from an absent
     /// one.
     pub(crate) fn keeps_empty(&self, field: Field) -> bool {
@@ -346,6 +422,7 @@ impl Mapping {
             Some(field) => Column::Holds(field),
             // Some programs write row numbers in a column without a heading.
             None if name.is_empty() || name == REFUSED || self.ignores_unknown => Column::LeftOut,
+            None if self.only.contains_key(&name) => Column::LeftOut,
             None => Column::Unknown,
         }
     }
@@ -389,7 +466,10 @@ impl Mapping {
     /// Remembers a column under the name `shown`, if only `--ignore-unknown` leaves it out.
     pub(super) fn note_ignored(&self, heading: &str, shown: impl FnOnce() -> String) {
         let name = folded(heading);
-        let is_expected = name.is_empty() || name == REFUSED || self.said.contains_key(&name);
+        let is_expected = name.is_empty()
+            || name == REFUSED
+            || self.said.contains_key(&name)
+            || self.only.contains_key(&name);
         if self.ignores_unknown && !is_expected && self.field(heading).is_none() {
             let mut ignored = self.ignored.lock();
             if ignored.len() < NAMED_COLUMNS {
@@ -406,7 +486,12 @@ impl Mapping {
     /// Returns whether the import has no options that change the meaning of columns, such as
     /// `--map`, so that all defaults apply.
     pub fn is_plain(&self) -> bool {
-        self.said.is_empty() && !self.ignores_unknown && !self.has_endings && !self.has_numbers
+        self.said.is_empty()
+            && !self.ignores_unknown
+            && !self.has_endings
+            && !self.has_numbers
+            && self.apostrophes.is_none()
+            && self.only.is_empty()
     }
 }
 

@@ -14,7 +14,7 @@ pub struct FileFault {
     /// A description of the problem.
     pub cause: String,
     /// Advice on how to fix the problem.
-    pub remedy: &'static str,
+    pub remedy: String,
     /// The kind of problem.
     pub kind: FaultKind,
 }
@@ -31,12 +31,11 @@ pub enum FaultKind {
 
 impl FileFault {
     /// Creates a fault at `line`.
-    pub fn new(line: u64, cause: impl Into<String>, remedy: &'static str) -> Self {
-        let cause = cause.into();
+    pub fn new(line: u64, cause: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             line,
-            cause,
-            remedy,
+            cause: cause.into(),
+            remedy: remedy.into(),
             kind: FaultKind::Other,
         }
     }
@@ -44,7 +43,7 @@ impl FileFault {
     /// Converts the fault to the failure of a command that imports `file`.
     pub fn of(&self, file: &Path) -> Failure {
         let what = format!("could not import {}: nothing was sent", file.display());
-        Failure::usage(what, self.to_string(), self.remedy)
+        Failure::usage(what, self.to_string(), &self.remedy)
     }
 
     /// Extracts the fault that an I/O error wraps. Any other I/O error becomes a fault at `line`.

@@ -29,6 +29,7 @@ mod kinds_tests;
 mod number_rows;
 #[cfg(test)]
 mod number_rows_tests;
+mod outcome;
 #[cfg(test)]
 mod property_tests;
 mod quotes;
@@ -36,6 +37,7 @@ pub mod refused;
 pub mod rivals;
 pub mod rounded;
 pub mod salt;
+mod soundness;
 pub mod source;
 pub mod survey;
 pub mod table;

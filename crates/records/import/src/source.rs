@@ -17,6 +17,7 @@ use encoding_rs::Encoding;
 
 use super::columns::{Column, Field, Mapping};
 use super::fault::FileFault;
+use super::outcome::Outcome;
 use super::rivals::Rivals;
 use super::rounded::{Rounding, rounded};
 use super::salt::record_id;
@@ -34,6 +35,8 @@ pub struct Line {
     pub record: Result<RecordInput, FieldError>,
     /// The row's original values, kept so that the user can correct them if it is refused.
     pub written: Written,
+    /// What the row's other columns say about it.
+    pub(super) outcome: Outcome,
 }
 
 /// A row as it was written.
@@ -67,6 +70,7 @@ impl Line {
             number: self.number,
             record: Ok(address),
             written,
+            outcome: Outcome::default(),
         })
     }
 }
@@ -127,6 +131,8 @@ pub struct Source {
     rivals: Rivals,
     /// The number of records so far. One line can have several.
     position: u64,
+    /// The number of rows that `--only` has left out so far.
+    left_out: u64,
 }
 
 impl Source {
@@ -174,6 +180,7 @@ impl Source {
             salt: None,
             rivals: Rivals::default(),
             position: 0,
+            left_out: 0,
         })
     }
 
@@ -205,6 +212,20 @@ impl Source {
     pub fn table(&self) -> Option<&TableForm> {
         self.table.as_ref()
     }
+
+    /// Returns the number of rows that `--only` has left out so far.
+    pub(crate) fn left_out(&self) -> u64 {
+        self.left_out
+    }
+
+    fn next_selected(&mut self) -> Option<Result<Line, FileFault>> {
+        loop {
+            match self.lines.next()? {
+                Ok(line) if line.outcome.is_left_out => self.left_out += 1,
+                next => return Some(next),
+            }
+        }
+    }
 }
 
 impl Iterator for Source {
@@ -213,7 +234,7 @@ impl Iterator for Source {
     fn next(&mut self) -> Option<Self::Item> {
         let mut line = match self.second.take() {
             Some(second) => Ok(second),
-            None => self.lines.next()?,
+            None => self.next_selected()?,
         };
         if let Ok(line) = &mut line {
             self.second = line.take_address(self.table.as_ref(), &self.reading.mapping);

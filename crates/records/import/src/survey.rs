@@ -1,6 +1,6 @@
 //! The first pass over a file, which runs before anything is sent. It checks that the whole file
-//! can be read and that its ids are record ids, counts the rows, detects rounded account ids, and
-//! works out how to interpret the times.
+//! can be read and that its ids are record ids, counts the rows, detects rounded account ids and
+//! columns that cannot be true, and works out how to interpret the times.
 
 use std::fs::File;
 use std::io::Read;
@@ -15,6 +15,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::fault::FileFault;
 use super::rounded::{LongIds, Rounding};
+use super::soundness::Soundness;
 use super::source::{Reading, Source};
 use super::times::{TimeForms, TimeOptions, Times};
 
@@ -25,6 +26,8 @@ pub struct Survey {
     pub digest: Digest,
     /// The number of rows.
     pub rows: u64,
+    /// The number of further rows that `--only` leaves out.
+    pub left_out: u64,
     /// The kind of program that has rounded the file's account ids, if any has.
     pub rounding: Option<Rounding>,
     /// The rules for interpreting the file's times.
@@ -60,10 +63,13 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     let mut first_line = None;
     let mut accounts = LongIds::default();
     let mut forms = TimeForms::default();
-    for line in Source::open_as(path, reading)? {
+    let mut soundness = Soundness::default();
+    let mut source = Source::open_as(path, reading)?;
+    for line in &mut source {
         let mut line = line.map_err(|fault| fault.of(path))?;
         rows += 1;
         first_line.get_or_insert(line.number);
+        soundness.add(&line);
 
         if let Ok(record) = &mut line.record {
             forms.add(line.number, record);
@@ -80,6 +86,17 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         }
     }
 
+    let left_out = source.left_out();
+    if rows == 0 && left_out > 0 {
+        let cause = "no row has the values that --only names";
+        return Err(FileFault::new(1, cause, "correct the heading or the value").of(path));
+    }
+
+    let has_refused_rows = source.table().is_some_and(|table| table.has_refused_rows);
+    soundness
+        .check(&reading.mapping, has_refused_rows)
+        .map_err(|fault| fault.of(path))?;
+
     if let Some(line) = first_line
         && foreign_ids == rows
         && !reading.mapping.has_numbers()
@@ -93,6 +110,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     Ok(Survey {
         digest,
         rows,
+        left_out,
         without_id,
         guessable_accounts,
         has_numbers,

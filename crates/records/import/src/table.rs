@@ -18,11 +18,12 @@ use bailiwick_client::normalise::RecordRow;
 use csv::StringRecord;
 
 use super::cells::{CellForm, CellRows, SEPARATORS, first_row, line_ends};
-use super::columns::{Column, Field, Mapping, folded, is_refusal_heading};
+use super::columns::{Apostrophes, Column, Field, Mapping, folded, is_refusal_heading};
 use super::fault::FileFault;
+use super::outcome::{Heading, Outcome};
 use super::source::{Line, Written};
 use super::times::is_time;
-use super::written_value::{check_account, is_missing, plain_value, without_text_mark};
+use super::written_value::{check_account, is_missing, plain_value, unmarked};
 
 /// How many lines are searched for a heading.
 const HEADING_SEARCH_LINES: usize = 50;
@@ -133,15 +134,10 @@ impl Layout {
         self.headings.iter().any(|heading| folded(heading) == name)
     }
 
-    /// Returns a cell without the apostrophe that keeps a spreadsheet from evaluating it. An
-    /// account id may really begin with an apostrophe, so it loses one only if an import has added
-    /// it.
-    fn unmarked<'a>(&self, cell: &'a str, column: Option<&Column>) -> &'a str {
-        if column == Some(&Column::Holds(Field::Account)) && !self.has_refused_rows {
-            cell
-        } else {
-            without_text_mark(cell)
-        }
+    /// Returns a cell without the apostrophe that an export or an earlier import has added.
+    fn unmarked<'a>(&self, cell: &'a str, field: Field) -> &'a str {
+        let of_import = self.has_refused_rows.then_some(Apostrophes::Formulas);
+        unmarked(field, cell, of_import.or(self.mapping.apostrophes()))
     }
 
     fn lacks_columns(&self) -> FileFault {
@@ -415,6 +411,8 @@ pub struct TableForm {
     pub separator: u8,
     /// Whether the table is UTF-8 without a byte order mark.
     pub is_plain_utf8: bool,
+    /// Whether an import wrote this table, with the rows that it refused.
+    pub has_refused_rows: bool,
 }
 
 impl TableForm {
@@ -430,6 +428,7 @@ impl TableForm {
                 b','
             },
             is_plain_utf8,
+            has_refused_rows: layout.has_refused_rows,
         }
     }
 }
@@ -437,6 +436,7 @@ impl TableForm {
 /// An iterator over a table's rows below the heading.
 pub struct Rows<R: Read> {
     layout: Layout,
+    headings: Vec<Heading>,
     rows: CellRows<BufReader<R>>,
     /// The row that was read last.
     cells: StringRecord,
@@ -449,7 +449,9 @@ impl<R: Read> Rows<R> {
     /// # Errors
     /// Returns the underlying reader's error.
     pub fn new(text: R, layout: Layout) -> std::io::Result<Self> {
+        let heading = |text: &String| Heading::new(text, &layout.mapping);
         Ok(Self {
+            headings: layout.headings.iter().map(heading).collect(),
             rows: CellRows::below(layout.end, text, layout.form)?,
             layout,
             cells: StringRecord::new(),
@@ -465,9 +467,12 @@ impl<R: Read> Rows<R> {
                 !self.cells.as_slice().contains(char::is_alphanumeric) || counts_rows(&self.cells);
             if !says_nothing && !self.layout.is_repeated(&self.cells, number)? {
                 self.check_quotes(number)?;
+                let record = self.record();
+                let values = self.headings.iter().zip(&self.cells);
                 return Ok(Some(Line {
                     number,
-                    record: self.record(),
+                    outcome: Outcome::read(values, &record, &self.layout.mapping),
+                    record,
                     written: Written::Cells(self.copy_used_cells()),
                 }));
             }
@@ -512,7 +517,7 @@ impl<R: Read> Rows<R> {
                 continue;
             };
 
-            let cell = self.layout.unmarked(cell, Some(column));
+            let cell = self.layout.unmarked(cell, field);
             if field == Field::Account {
                 check_account(cell)?;
             }
@@ -546,7 +551,8 @@ impl<R: Read> Rows<R> {
                 .enumerate()
                 .map(move |(at, cell)| match columns.get(at) {
                     Some(Column::LeftOut | Column::Unknown) => "",
-                    column @ (Some(Column::Holds(_)) | None) => self.layout.unmarked(cell, column),
+                    Some(Column::Holds(field)) => self.layout.unmarked(cell, *field),
+                    None => cell,
                 })
         };
         let bytes: usize = cells().map(str::len).sum();

@@ -15,8 +15,9 @@ use serde_json::{Map, Value};
 
 use super::columns::{Column, Field, Mapping};
 use super::fault::FileFault;
+use super::outcome::{Heading, Outcome};
 use super::source::{Line, Written};
-use super::written_value::{is_missing, plain_value, saved_as_fraction};
+use super::written_value::{is_missing, plain_value, saved_as_fraction, unmarked};
 
 /// The maximum size of an object in bytes. A record has at most 1 KiB, and the rest allows for
 /// verbose formatting.
@@ -219,11 +220,15 @@ impl<R: BufRead> Iterator for Objects<R> {
         self.is_over = !matches!(next, Ok(Some(_)));
 
         match next {
-            Ok(Some((number, bytes))) => Some(Ok(Line {
-                number,
-                record: read(&bytes, &self.mapping),
-                written: Written::Json(bytes),
-            })),
+            Ok(Some((number, bytes))) => {
+                let record = read(&bytes, &self.mapping);
+                Some(Ok(Line {
+                    number,
+                    outcome: outcome(&bytes, &record, &self.mapping),
+                    record,
+                    written: Written::Json(bytes),
+                }))
+            }
             Ok(None) => None,
             Err(error) => Some(Err(FileFault::of_read(&error, self.line))),
         }
@@ -298,7 +303,10 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
             return Err(unknown_field_error(&path, mapping));
         };
 
-        let text = text_of(field, value)?;
+        let mut text = text_of(field, value)?;
+        if mapping.apostrophes().is_some() {
+            text = unmarked(field, &text, mapping.apostrophes()).to_owned();
+        }
         if is_missing(field, &text) && !mapping.keeps_empty(field) {
             continue;
         }
@@ -317,6 +325,36 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
     }
 
     mapping.read(row)
+}
+
+/// Reads what an object's other fields say about its `record`.
+fn outcome(bytes: &[u8], record: &Result<RecordInput, FieldError>, mapping: &Mapping) -> Outcome {
+    // Without options, an object that has other fields is refused.
+    if mapping.is_plain() {
+        return Outcome::default();
+    }
+    let Ok(object) = serde_json::from_slice::<Map<String, Value>>(bytes) else {
+        return Outcome::default();
+    };
+
+    let mut values = Vec::new();
+    let mut unread = Vec::from_iter(object);
+    while let Some((path, value)) = unread.pop() {
+        match without_type_wrappers(value) {
+            Value::Object(inner) => {
+                let inner = inner.into_iter();
+                unread.extend(inner.map(|(name, value)| (format!("{path}.{name}"), value)));
+            }
+            Value::Array(_) => {}
+            Value::String(text) => values.push((Heading::new(&path, mapping), text)),
+            other => values.push((Heading::new(&path, mapping), other.to_string())),
+        }
+    }
+
+    let values = values
+        .iter()
+        .map(|(heading, text)| (heading, text.as_str()));
+    Outcome::read(values, record, mapping)
 }
 
 /// Returns whether a value may be a list of records.

@@ -7,7 +7,7 @@
 use bailiwick_api::edge::{FieldError, FieldErrorCode};
 use bailiwick_client::normalise::written_value::{bare_address, bare_number, is_placeholder};
 
-use super::columns::Field;
+use super::columns::{Apostrophes, Field};
 
 /// Placeholders for a missing account id, in addition to those that an edge refuses. `none`, `nat`
 /// and `NA` are not listed, because they may be real account names.
@@ -153,7 +153,7 @@ pub(super) fn saved_as_fraction() -> FieldError {
 
 /// Returns whether a spreadsheet would evaluate a cell as a formula, or the cell looks like such a
 /// formula that already has a mark. Marking both keeps `@eve` and `'@eve` apart.
-fn needs_text_mark(cell: &str) -> bool {
+pub(super) fn needs_text_mark(cell: &str) -> bool {
     cell.trim_start_matches('\'')
         .starts_with(['=', '+', '-', '@', '\t', '\r'])
 }
@@ -165,8 +165,25 @@ pub(super) fn with_text_mark(cell: &str) -> String {
 }
 
 /// Removes the apostrophe that [`with_text_mark`] adds.
-pub(super) fn without_text_mark(cell: &str) -> &str {
+fn without_text_mark(cell: &str) -> &str {
     cell.strip_prefix('\'')
         .filter(|rest| needs_text_mark(rest))
         .unwrap_or(cell)
+}
+
+/// Returns a field's value without the apostrophe that keeps a spreadsheet from evaluating it. An
+/// account id may really begin with an apostrophe, so it loses one only if the file is known to
+/// have `apostrophes`.
+pub(super) fn unmarked(field: Field, text: &str, apostrophes: Option<Apostrophes>) -> &str {
+    // Before a numeric id, the mark shows that no digits were rounded. The edge removes it.
+    let is_numeric_id =
+        |rest: &str| field == Field::Account && rest.starts_with(|c: char| c.is_ascii_digit());
+    match apostrophes {
+        Some(Apostrophes::All) => text
+            .strip_prefix('\'')
+            .filter(|rest| !is_numeric_id(rest))
+            .unwrap_or(text),
+        None if field == Field::Account => text,
+        Some(Apostrophes::Formulas) | None => without_text_mark(text),
+    }
 }

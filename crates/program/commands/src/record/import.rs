@@ -13,7 +13,7 @@ use bailiwick_casework::profile::Profile;
 use bailiwick_client::edge_http::{EdgeClient, EdgeFailure};
 use bailiwick_daemon::failure::{Failure, FailureKind, WithRemedy};
 use bailiwick_daemon::terminal;
-use bailiwick_import::columns::Mapping;
+use bailiwick_import::columns::{Apostrophes, Mapping};
 use bailiwick_import::dry_run::{Checked, check, check_endings};
 use bailiwick_import::edge_sink::EdgeSink;
 use bailiwick_import::fallback::Fallback;
@@ -66,6 +66,10 @@ A date such as 20/12/2026 shows that the day comes first in its column; if too f
 --dates. Times without a UTC offset need --time-zone. A date without a time means midnight; an IP address needs the time \
 of day. --dry-run shows the first times in UTC.
 
+Nothing is sent if a column cannot be true as a whole: ids with an export's apostrophes, a twelve-hour clock without AM \
+and PM, addresses that were shortened to end in zero, or an ignored column that shows failed logins or unconfirmed numbers. \
+Say what the file means with --apostrophes or --only, or that the column is right with --skip-check.
+
 Example:
   account,residence,phone,confirmed_at
   alice,FR,+33612345678,2026-11-24T08:00:00Z
@@ -110,6 +114,17 @@ pub struct ImportOptions {
     /// Ignore all columns that are not fields of a record.
     #[arg(long)]
     pub ignore_unknown: bool,
+    /// Import only the rows that have this value in this column, such as type=LOGIN. May be
+    /// repeated: a row needs one of the values for each column.
+    #[arg(long, value_name = "HEADING=VALUE")]
+    pub only: Vec<String>,
+    /// Remove the apostrophe that the export has put before all texts, or only before those that
+    /// begin with =, +, - or @.
+    #[arg(long, value_name = "TEXTS")]
+    pub apostrophes: Option<Apostrophes>,
+    /// Import the file although this column looks wrong as a whole. May be repeated.
+    #[arg(long, value_name = "COLUMN")]
+    pub skip_check: Vec<String>,
     /// The encoding of a file that is not UTF-8 and has no byte order mark, such as windows-1252 or
     /// utf-16le.
     #[arg(long, value_name = "NAME")]
@@ -135,9 +150,16 @@ impl ImportOptions {
             .encoding
             .iter()
             .map(|name| format!("--encoding {name}"));
+        let only = self.only.iter().map(|only| format!("--only {only}"));
+        let apostrophes = self.apostrophes.map(|texts| match texts {
+            Apostrophes::All => "--apostrophes all".to_owned(),
+            Apostrophes::Formulas => "--apostrophes formulas".to_owned(),
+        });
         once(self.times.text())
             .chain(maps)
             .chain(encoding)
+            .chain(only)
+            .chain(apostrophes)
             .chain(self.endings.then(|| "--endings".to_owned()))
             .chain(self.numbers.then(|| "--numbers".to_owned()))
             .filter(|text| !text.is_empty())
@@ -161,7 +183,10 @@ pub(super) async fn run(
     let mut reading = Reading {
         mapping: Mapping::new(&options.map, options.ignore_unknown)?
             .with_endings(options.endings)
-            .with_numbers(options.numbers),
+            .with_numbers(options.numbers)
+            .with_apostrophes(options.apostrophes)
+            .with_skipped_checks(&options.skip_check)
+            .with_only(&options.only)?,
         encoding: options.encoding.as_deref().map(encoding).transpose()?,
         ..Reading::default()
     };
@@ -346,6 +371,10 @@ fn warnings(survey: &Survey, reading: &Reading) -> Vec<String> {
             "--ignore-unknown leaves out: {}. Use --map 'HEADING=FIELD' for any of them that belongs to a record",
             ignored.join(", ")
         ));
+    }
+
+    if survey.left_out > 0 {
+        warnings.push(format!("rows that --only leaves out: {}", survey.left_out));
     }
 
     if survey.guessable_accounts > 0 {
@@ -674,7 +703,14 @@ mod tests {
             let words = ["import", "users.csv"].iter().chain(options);
             Typed::parse_from(words).options.reading()
         };
-        assert_eq!(reading(&["--ignore-unknown"]), "");
+        assert_eq!(
+            reading(&["--ignore-unknown", "--skip-check", "address"]),
+            ""
+        );
+        assert_eq!(
+            reading(&["--apostrophes", "all", "--only", "type=LOGIN"]),
+            "--only type=LOGIN --apostrophes all"
+        );
         let user = reading(&["--map", "User=account"]);
         assert_ne!(user, reading(&["--map", "Name=account"]));
         assert_ne!(
