@@ -503,7 +503,10 @@ impl CaseAssembly<'_> {
             conflict: findings.conflict,
             protected: findings.protected,
             points: findings.points,
-            validate_by: self.validation_deadline(&order),
+            validate_by: self.validation_deadline(&order).map(|own| {
+                let earlier = endings.validation_due_after(self.place.logged_at);
+                earlier.map_or(own, |earlier| earlier.min(own))
+            }),
             unsigned_emergencies_today: authority
                 .map_or(0, |entry| self.unsigned_emergencies_today(entry)),
             panel: self.clearing_panel_members(&endings),
@@ -972,7 +975,7 @@ impl CaseAssembly<'_> {
     }
 
     /// Returns the time by which an `earlier` entry had to be validated, if the order still awaits
-    /// its validation. Entering an emergency again thus gains no time.
+    /// its validation.
     fn unmet_validation_deadline(&self, order: &Order, earlier: &CaseHistory) -> Option<Timestamp> {
         let (entered, place) = earlier.order()?;
         if !self.awaits_validation(order) || self.place.index < place.index {

@@ -153,22 +153,36 @@ pub fn is_stated_withdrawn(view: &RequestView) -> bool {
     statements.any(|statement| statement.what == Stated::Withdrawn)
 }
 
-/// Returns whether a request's order has ended since the request was entered. `others` may have
-/// further requests of that order, about which the ending was stated. Such a request is never
-/// answered: after a revocation, the order is entered again.
+/// Returns whether a request's order has ended. `others` may have further requests of that order,
+/// about which the ending was stated. After a revocation, only a new request is answered.
 pub(crate) fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
     let Some(case) = &view.case else {
         return false;
     };
-    let since_entry = others
-        .iter()
-        .filter_map(|other| other.case.as_ref())
-        .filter(|other| other.ticket.order == case.ticket.order)
-        .flat_map(|other| &other.statements)
-        .filter(|statement| view.logged_at < statement.at);
+
+    let is_ended_by = |other: &RequestView| {
+        let Some(theirs) = other.case.as_ref() else {
+            return false;
+        };
+
+        // The approvers have checked a revocation from before this request's entry.
+        let mut in_force = theirs.statements.iter().rev().take_while(|statement| {
+            statement.what != Stated::Reinstated || view.logged_at < statement.at
+        });
+
+        // An objection concerns one state, and a narrower request may follow it.
+        theirs.ticket.order == case.ticket.order
+            && in_force.any(|statement| match statement.what {
+                Stated::EnforcingObjected => {
+                    other.request.jurisdiction == view.request.jurisdiction
+                        && view.logged_at < statement.at
+                }
+                ref what => what.ends_order(),
+            })
+    };
 
     case.statements
         .iter()
-        .chain(since_entry)
         .any(|statement| statement.what.ends_order())
+        || others.iter().any(is_ended_by)
 }

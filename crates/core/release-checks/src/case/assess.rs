@@ -341,7 +341,12 @@ fn deadline_terms(
     let entered_at = history.logged()?.logged_at;
     let expires = order.valid_until;
     let priority = order.priority;
-    let deadlines =
+    let mut deadlines =
         Deadlines::new(&law.intake, terms, priority, validated, entered_at, expires).ok()?;
+
+    // An earlier entry of the order may have started the time for its validation.
+    deadlines.validate_by = deadlines
+        .validate_by
+        .map(|own| facts.validate_by.unwrap_or(own));
     Some(EntryDelay::of(facts, entered_at).shorten(deadlines.terms(entered_at, 0), terms.notify))
 }

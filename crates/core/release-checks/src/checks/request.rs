@@ -3,6 +3,7 @@
 //! records for its authority.
 
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::{Canonical, DecodeError};
 use bailiwick_types::{RequestId, Timestamp};
 
@@ -149,7 +150,15 @@ pub(crate) fn check_alive(
         return Err(RequestRefusal::Refused { index: place.index });
     }
 
-    match history.recall() {
+    // A vault could log the order's end, and leave the recall out.
+    let case = follower.order_history().case(request.id());
+    let ending = case
+        .into_iter()
+        .flat_map(|case| case.statements())
+        .find(|(statement, _)| matches!(statement.what, Stated::Withdrawn | Stated::Annulled))
+        .map(|(_, place)| *place);
+
+    match history.recall().or(ending) {
         Some(place) => Err(RequestRefusal::Recalled { index: place.index }),
         None => Ok(()),
     }

@@ -157,7 +157,7 @@ impl<'a> LeaderConnection<'a> {
         })??;
         releases.note_taken_back(&leaves);
         orders.forget_ended(self.log());
-        orders.note_refusals(self.log(), &leaves);
+        orders.note_overtaken(self.log(), &leaves);
 
         self.member
             .approver

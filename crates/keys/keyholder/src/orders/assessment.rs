@@ -101,14 +101,19 @@ impl Orders {
         }
     }
 
-    /// Queues the requests that a refusal by the rights panel among the folded `leaves` may
-    /// concern. The leader does not ask for these assessments.
-    pub(crate) fn note_refusals(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
+    /// Queues the requests that a refusal by the rights panel, or the end of an order, among the
+    /// folded `leaves` may concern. The leader does not ask for these assessments.
+    pub(crate) fn note_overtaken(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
         for leaf in leaves {
-            if let LeafContent::Refusal { request, .. } | LeafContent::Recall { request, .. } =
-                &leaf.content
-            {
-                self.overtaken.extend(entered_meanwhile(follower, *request));
+            match &leaf.content {
+                LeafContent::Refusal { request, .. } | LeafContent::Recall { request, .. } => {
+                    self.overtaken.extend(entered_meanwhile(follower, *request));
+                }
+                LeafContent::Statement(statement) if statement.what.ends_order() => {
+                    let open = self.earlier.open_beside(follower, statement.request);
+                    self.overtaken.extend(open);
+                }
+                _ => {}
             }
         }
     }
@@ -200,8 +205,9 @@ impl Orders {
             return Ok(false);
         };
 
-        let rule = RuleId::R25 as u8;
-        if !is_asked && judgement.disposition() != (AssessedDisposition::Escalate { rule }) {
+        let calls_panel = [RuleId::R20, RuleId::R25]
+            .map(|rule| AssessedDisposition::Escalate { rule: rule as u8 });
+        if !is_asked && !calls_panel.contains(&judgement.disposition()) {
             return Ok(true);
         }
 

@@ -27,6 +27,7 @@ use bailiwick_types::{Jurisdiction, RequestId, RequestState, Slot, Timestamp};
 use super::*;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::Coverage;
+use crate::same_case::is_ended;
 use crate::standing::tests::{assess, heading, key, order, request};
 use crate::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder};
 
@@ -215,14 +216,22 @@ fn no_denial_is_written_once_its_order_has_ended() {
         );
         assert_eq!(said(&facts(&views)), [Outcome::Open]);
 
-        // The approvers have judged a request that was entered after a revoked ending.
-        for (at, has_ended) in [(after, true), (before, false)] {
-            let other = with_ending(part("FR", Withdrawn), &what, at);
-            let views = [other, denied.clone()];
-            let obstacle = letter_about(&facts(&views), &denied).err();
+        // The approvers have judged a request that was entered after a revocation.
+        for (revoked_at, has_ended) in [(None, true), (Some(after), true), (Some(before), false)] {
+            let mut other = with_ending(part("FR", Withdrawn), &what, before);
+            if let Some(at) = revoked_at {
+                other = with_ending(other, &Stated::Reinstated, at);
+            }
+            let obstacle = letter_about(&facts(&[other, denied.clone()]), &denied).err();
             assert_eq!(obstacle == Some(Obstacle::Ended), has_ended);
         }
     }
+
+    let objected = with_ending(part("FR", Refused), &Stated::EnforcingObjected, after);
+    assert!(
+        !is_ended(&denied, &[objected]),
+        "another state has objected"
+    );
 }
 
 #[test]

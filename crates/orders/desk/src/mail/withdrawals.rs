@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use bailiwick_api::order::StateCase;
 use bailiwick_case::{Case, RequestKey};
-use bailiwick_casework::same_case::is_stated_withdrawn;
 use bailiwick_client::intake::find_request;
 use bailiwick_client::{CallFailure, calls};
 use bailiwick_envelope::case::RequestView;
@@ -17,7 +16,7 @@ use bailiwick_types::{ShardId, Timestamp};
 use super::vaults::{PAUSE, PAUSE_AFTER_FAILURE};
 use crate::Desk;
 
-/// A withdrawn order whose requests have been stopped.
+/// A withdrawn order, with those of its requests that have been stopped.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Withdrawal {
     /// When a clerk recorded it.
@@ -29,14 +28,11 @@ impl Withdrawal {
     fn of(case: &Case) -> Option<Self> {
         let versions = &case.mail.versions;
         let at = versions.withdrawal.as_ref()?.at;
-        if !versions.to_stop.is_empty() {
-            return None;
-        }
-
         let requests = case
             .entries
             .iter()
             .map(|entry| (entry.jurisdiction, entry.request))
+            .filter(|key| versions.to_stop.iter().all(|(waiting, _)| waiting != key))
             .collect();
         Some(Self { at, requests })
     }
@@ -82,7 +78,7 @@ impl Desk {
     /// The statement has the time `at` of the clerk's decision, so that it bars no order that the
     /// authority has issued since.
     async fn state_withdrawal(&self, view: &RequestView, at: Timestamp) -> Result<(), CallFailure> {
-        if view.case.is_none() || is_stated_withdrawn(view) {
+        if !needs_statement(view, at) {
             return Ok(());
         }
 
@@ -96,4 +92,17 @@ impl Desk {
             .await?;
         Ok(())
     }
+}
+
+/// Returns whether the log lacks a withdrawal that a clerk recorded at `at`. A withdrawal that
+/// people had revoked before then is another one.
+fn needs_statement(view: &RequestView, at: Timestamp) -> bool {
+    view.case.as_ref().is_some_and(|case| {
+        !case
+            .statements
+            .iter()
+            .rev()
+            .take_while(|statement| statement.what != Stated::Reinstated || at <= statement.at)
+            .any(|statement| statement.what == Stated::Withdrawn)
+    })
 }

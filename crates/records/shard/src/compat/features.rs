@@ -355,7 +355,7 @@ features! {
     EndsOfRetractedNumbers = 22,
 
     /// An order can be annulled at any time. An ending stops every request of its order that is not
-    /// delivered, and has the others in its case assessed again. People can revoke it.
+    /// delivered. People can revoke it.
     OrderEndings = 23,
     /// A record without a content tag repeats a stored one only if their ranks do not differ.
     RankedDuplicates = 23,

@@ -8,7 +8,7 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::{Digest, RequestId, RequestState};
 
 use super::submission::CASE_REQUESTS;
-use super::triage::{advance, case_outcome, illegal_event};
+use super::triage::{case_outcome, illegal_event};
 use super::{load_at, recall, save_with};
 use crate::cases::case_row::{CaseRow, LoggedStatement};
 use crate::cases::request_rows::order_digest;
@@ -67,14 +67,13 @@ pub(super) fn record_late(
 
     let order = case.ticket.as_ref().map(|ticket| ticket.order);
     save_with(machine, &row, case)?;
-    apply_to_case(machine, &row, order, word)?;
+    stop_order(machine, &row, order, word)?;
     Ok(case_outcome(leaf_index, &row))
 }
 
-/// Applies the ending `word`, which was stated about the request `ended`, to the other requests of
-/// its case. Those with the same `order` stop, unless their records have been delivered. The
-/// approvers assess the pending requests of other orders again, and send them to the rights panel.
-pub(super) fn apply_to_case(
+/// Stops the requests of `order` whose records have not been delivered, because the ending `word`
+/// was stated about the request `ended`.
+pub(super) fn stop_order(
     machine: &mut Machine<'_>,
     ended: &RequestRow,
     order: Option<Digest>,
@@ -90,28 +89,20 @@ pub(super) fn apply_to_case(
         .scan_prefix(ORDERS, &prefix, CASE_REQUESTS)?
     {
         let id = RequestId(array(ORDERS, &id)?);
-        let Some((mut row, Some(mut case))) = load_at(machine.reader(), &id, machine.stamp)? else {
+        let Some((mut row, Some(case))) = load_at(machine.reader(), &id, machine.stamp)? else {
             continue;
         };
-        let Some(ticket) = &case.ticket else {
-            continue;
-        };
-
-        if Some(ticket.order) == order {
-            let event = match row.state {
-                state if state.is_open() => Event::Withdrawn,
-                RequestState::Disclosed => Event::Recalled,
-                _ => continue,
-            };
-            recall::log(machine, id, word)?;
-            row.apply_event(event);
-        } else if row.state.is_pending() && row.state != RequestState::Incomplete {
-            // An incomplete request is assessed again anyway, once it is complete.
-            case.ask_again();
-            advance(machine, &mut row, &mut case)?;
-        } else {
+        if order.is_none() || case.ticket.as_ref().map(|ticket| ticket.order) != order {
             continue;
         }
+
+        let event = match row.state {
+            state if state.is_open() => Event::Withdrawn,
+            RequestState::Disclosed => Event::Recalled,
+            _ => continue,
+        };
+        recall::log(machine, id, word)?;
+        row.apply_event(event);
         save_with(machine, &row, case)?;
     }
 

@@ -61,6 +61,7 @@ pub(crate) fn record_statement(
     if statement.what == Stated::Reinstated {
         let (row, case) = load_any(machine, &statement.request)?;
         check_speaker(machine, &case, &statement, service.as_ref())?;
+        check_revoker(machine, &case, &statement)?;
         return endings::record_revocation(machine, &row, case, statement);
     }
 
@@ -177,7 +178,7 @@ pub(crate) fn record_statement(
     let order = case.ticket.as_ref().map(|ticket| ticket.order);
     requests::save_with(machine, &row, case)?;
     if ends_order {
-        endings::apply_to_case(machine, &row, order, what)?;
+        endings::stop_order(machine, &row, order, what)?;
     }
     Ok(case_outcome(leaf_index, &row))
 }
@@ -282,21 +283,53 @@ fn check_speaker(
 
     let mut may_speak = find(machine.reader(), Kind::Intake, service.unwrap_or(by))?.is_some();
     may_speak |= panel_seat(machine.reader(), by, &statement.key)?.is_some();
-    for (role, slot) in &case.members {
-        if may_speak {
-            break;
-        }
-        let certificate = case.certificate;
-        let at = machine.stamp;
-        let found = member(machine.reader(), certificate, *role, *slot, at)?;
-        may_speak = found.is_some_and(|member| member.reviewers.contains(&statement.key));
-    }
 
-    if may_speak {
+    if may_speak || is_by_reviewer(machine, case, statement)? {
         Ok(())
     } else {
         Err(CaseRejection::Person(by.clone()).into())
     }
+}
+
+/// Returns whether a statement has the key of a reviewer in the order's certificate.
+fn is_by_reviewer(
+    machine: &Machine<'_>,
+    case: &CaseRow,
+    statement: &CaseStatement,
+) -> Result<bool, Stop> {
+    for (role, slot) in &case.members {
+        let found = member(
+            machine.reader(),
+            case.certificate,
+            *role,
+            *slot,
+            machine.stamp,
+        )?;
+        if found.is_some_and(|member| member.reviewers.contains(&statement.key)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Checks that a revocation comes from a reviewer, or from a person who may state a withdrawal. An
+/// intake service could otherwise fill a request's row under invented names.
+fn check_revoker(
+    machine: &Machine<'_>,
+    case: &CaseRow,
+    statement: &CaseStatement,
+) -> Result<(), Stop> {
+    let right = Right::States(Stated::Withdrawn.as_str());
+    let grant = Grant::new(right, statement.by.clone(), statement.key);
+    let is_caseworker =
+        root(machine.reader())?.is_none_or(|root| root.signers.grants.contains(&grant));
+    if is_caseworker || is_by_reviewer(machine, case, statement)? {
+        return Ok(());
+    }
+
+    let by = statement.by.clone();
+    let what = statement.what.as_str().to_owned();
+    Err(SignerRejection::Statement { by, what }.into())
 }
 
 /// Checks that the root allows this person to make the statement, and that the request has not

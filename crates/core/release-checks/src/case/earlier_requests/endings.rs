@@ -13,27 +13,33 @@ use std::time::Duration;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::case::Ending;
+use bailiwick_policy::searchable;
 use bailiwick_types::{RequestId, Role, Timestamp};
 
-use super::has_same_order;
+use super::{EarlierRequests, has_same_order, requests_logged_before};
 use crate::case::CaseSources;
 use crate::facts::LeafPlace;
 use crate::follower::LogFollower;
 use crate::order_history::CaseHistory;
 use crate::trust::JurisdictionTrust;
 
-/// The time within which the two statements of a revocation must be logged.
+/// The time within which the two statements of a revocation must be signed.
 const REVOCATION_TIME: Duration = Duration::from_hours(72);
+/// How far a signer's clock may be behind the log's.
+const CLOCK_SLACK: Duration = Duration::from_mins(5);
 
 /// The endings in a jurisdiction's log, as they concern one request.
 #[derive(Default)]
 pub(crate) struct Endings {
-    /// The other requests about which an ending is in force.
+    /// The other requests of the case whose order has ended since their entry, even if that was
+    /// revoked.
     ended: BTreeSet<RequestId>,
-    /// Those among them whose ending concerns the request.
+    /// The other requests with an ending that is in force, and concerns the request.
     concerning: BTreeMap<RequestId, Ending>,
     /// Where each of those endings stands in the log.
     places: Vec<LeafPlace>,
+    /// The deadlines of earlier entries that may have the request's order, and lack a validation.
+    validations_due: Vec<Timestamp>,
 }
 
 /// One reason for which the order of a request has ended.
@@ -67,10 +73,19 @@ impl Endings {
                 continue;
             }
 
-            let overdue = validation_due(case).filter(|due| *due <= follower.log_time());
-            for end in stated_ends(case, sources.trust).chain(overdue.map(OrderEnd::overdue)) {
-                endings.ended.insert(*id);
+            let due = validation_due(case);
+            let entered_at = case.order().map(|(_, place)| place.logged_at);
+            if is_same_order || Some(issued_at) <= entered_at {
+                endings.validations_due.extend(due);
+            }
 
+            let overdue = due.filter(|due| *due <= follower.log_time());
+            if overdue.is_some() {
+                endings.ended.insert(*id);
+            }
+            endings.ended.extend(stopped_with(follower, *id, case));
+
+            for end in stated_ends(case, sources.trust).chain(overdue.map(OrderEnd::overdue)) {
                 // The very same order is no new one, even if it is dated ahead.
                 let ending = match (is_same_order, end.is_objection) {
                     (true, false) => Ending::SameOrder,
@@ -87,7 +102,8 @@ impl Endings {
         endings
     }
 
-    /// Returns whether the order of another request in the case has ended, at whatever time.
+    /// Returns whether the order of another request in the case has ended since its entry. Its
+    /// records may then never have reached the authority.
     pub(super) fn has_ended(&self, other: RequestId) -> bool {
         self.ended.contains(&other)
     }
@@ -97,11 +113,47 @@ impl Endings {
         self.concerning.get(&other).copied()
     }
 
+    /// Returns the first deadline for a validation that was still running at `entered_at`, among
+    /// the order's earlier entries. Entering an emergency again thus gains no time.
+    pub(crate) fn validation_due_after(&self, entered_at: Timestamp) -> Option<Timestamp> {
+        let deadlines = self.validations_due.iter().copied();
+        deadlines.filter(|due| entered_at < *due).min()
+    }
+
     /// Returns whether the leaf at `place` came after all endings that concern the request.
     pub(crate) fn are_before(&self, place: LeafPlace) -> bool {
         self.places
             .iter()
             .all(|end| end.index < place.index && end.logged_at <= place.logged_at)
+    }
+}
+
+impl EarlierRequests {
+    /// Returns the orders that may be in the case of the request `ended`, and may still be open.
+    /// They were assessed without its ending, so the approver must look at them again.
+    pub fn open_beside(&self, follower: &LogFollower, ended: RequestId) -> Vec<RequestId> {
+        let authority = |id: RequestId| {
+            let (order, _) = follower.order_history().case(id)?.order()?;
+            Some(&order.ticket.authority)
+        };
+        let reference = |id: RequestId| Some(searchable(&self.requests.get(&id)?.reference));
+
+        follower
+            .facts()
+            .requests()
+            .filter(|(_, history)| {
+                history.refusal().is_none()
+                    && history.recall().is_none()
+                    && history.releases().is_empty()
+            })
+            .map(|(id, _)| *id)
+            .filter(|id| authority(*id).is_some_and(|own| Some(own) == authority(ended)))
+            .filter(|id| !self.has_lapsed(*id, follower, follower.log_time()))
+            .filter(|id| {
+                let known = reference(*id).zip(reference(ended));
+                known.is_none_or(|(own, other)| own == other)
+            })
+            .collect()
     }
 }
 
@@ -116,6 +168,19 @@ impl OrderEnd {
             dated: due,
         }
     }
+}
+
+/// Returns the request `id` if an ending was stated about it, and the requests for the same order
+/// that were entered before that.
+fn stopped_with(follower: &LogFollower, id: RequestId, case: &CaseHistory) -> Vec<RequestId> {
+    let mut statements = case.statements().iter();
+    let Some((_, ending)) = statements.rfind(|(statement, _)| statement.what.ends_order()) else {
+        return Vec::new();
+    };
+    requests_logged_before(follower, *ending)
+        .map(|(other, _)| other)
+        .filter(|other| *other == id || has_same_order(follower, *other, id))
+        .collect()
 }
 
 /// Iterates over the statements that have ended a request's order, and have not been revoked.
@@ -146,26 +211,36 @@ fn is_revoked(case: &CaseHistory, ending: LeafPlace, trust: &JurisdictionTrust) 
             || trust.is_by_reviewer(Role::Workflow, statement)
             || trust.is_by_caseworker(statement)
     };
-    let revocations: Vec<(&CaseStatement, Timestamp)> = case
+
+    // A vault could log the revocation of an earlier ending again, or keep a signature for later.
+    let is_fresh = |statement: &CaseStatement| {
+        ending.logged_at <= statement.at.plus(CLOCK_SLACK)
+            && !case
+                .statements()
+                .iter()
+                .any(|(known, place)| place.index < ending.index && statement.repeats(known))
+    };
+
+    let revocations: Vec<&CaseStatement> = case
         .statements()
         .iter()
-        .filter(|(statement, place)| {
+        .map(|(statement, _)| statement)
+        .filter(|statement| {
             statement.what == Stated::Reinstated
-                && ending.index < place.index
+                && is_fresh(statement)
                 && is_trusted(statement)
                 && statement.verify_in(trust.origin()).is_ok()
         })
-        .map(|(statement, place)| (statement, place.logged_at))
         .collect();
 
     revocations
         .iter()
-        .filter(|(statement, _)| is_legal(statement))
-        .any(|(legal, legal_at)| {
-            revocations.iter().any(|(other, other_at)| {
+        .filter(|statement| is_legal(statement))
+        .any(|legal| {
+            revocations.iter().any(|other| {
                 other.by != legal.by
                     && other.key != legal.key
-                    && legal_at.0.abs_diff(other_at.0) <= REVOCATION_TIME.as_secs()
+                    && legal.at.0.abs_diff(other.at.0) <= REVOCATION_TIME.as_secs()
             })
         })
 }

@@ -1,5 +1,7 @@
 //! Tests what the end of an order means for its other requests, and for its case (rule R20).
 
+use std::time::Duration;
+
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
@@ -24,6 +26,12 @@ const TO_PANEL: AssessedDisposition = AssessedDisposition::Escalate { rule: 20 }
 
 /// Logs a reviewer's statement that the order of `case` has not ended after all.
 pub(super) fn log_revocation(story: &mut Story, case: &Case, role: Role, slot: u8) {
+    story.world.now = story.world.now.plus(Duration::from_secs(1));
+    let leaf = revocation(story, case, role, slot);
+    story.world.log_leaf(leaf);
+}
+
+fn revocation(story: &Story, case: &Case, role: Role, slot: u8) -> LeafContent {
     let member = story.world.member(seat(role, slot));
     let statement = CaseStatement::sign(
         case.request.id(),
@@ -32,9 +40,7 @@ pub(super) fn log_revocation(story: &mut Story, case: &Case, role: Role, slot: u
         story.world.now,
         &member.reviewer,
     );
-    story
-        .world
-        .log_leaf(LeafContent::Statement(Box::new(statement)));
+    LeafContent::Statement(Box::new(statement))
 }
 
 /// Returns the reason for which R20 refuses a request, if it does.
@@ -315,7 +321,7 @@ fn only_a_legal_reviewer_and_a_second_person_revoke_an_ending() {
         (&["legal 1", "workflow"][..], true),
         (&["caseworker", "legal 1"], true),
         (&["legal 1", "legal 2"], true),
-        (&["legal 1", "three days", "workflow"], true),
+        (&["legal 1", "two days", "workflow"], true),
         (&["legal 1", "ending", "legal 1", "workflow"], true),
         (&["legal 1"], false),
         (&["legal 1", "legal 1"], false),
@@ -324,7 +330,7 @@ fn only_a_legal_reviewer_and_a_second_person_revoke_an_ending() {
         (&["forged", "workflow"], false),
         (&["legal 1", "workflow", "ending"], false),
         (&["legal 1", "ending", "workflow"], false),
-        (&["legal 1", "three days", "an hour", "workflow"], false),
+        (&["legal 1", "two days", "a day", "workflow"], false),
     ] {
         let mut story = Story::new();
         let first = enter(&mut story, 1);
@@ -338,8 +344,8 @@ fn only_a_legal_reviewer_and_a_second_person_revoke_an_ending() {
                 "caseworker" => story.log_statement(&first, "otto", Stated::Reinstated),
                 "stranger" => story.log_statement(&first, "vault-1", Stated::Reinstated),
                 "ending" => log_withdrawal(&mut story, &first),
-                "three days" => story.world.now = story.world.now.plus(72 * HOUR),
-                "an hour" => story.world.now = story.world.now.plus(HOUR),
+                "two days" => story.world.now = story.world.now.plus(48 * HOUR),
+                "a day" => story.world.now = story.world.now.plus(24 * HOUR),
                 _ => log_forged_revocation(&mut story, &first),
             }
         }
@@ -364,4 +370,67 @@ fn log_forged_revocation(story: &mut Story, case: &Case) {
     story
         .world
         .log_leaf(LeafContent::Statement(Box::new(statement)));
+}
+
+/// Attack: a vault logs the revocation of a false withdrawal again, after the real one.
+#[test]
+fn a_revocation_counts_only_for_endings_that_its_signers_can_have_known() {
+    for (was_logged, delay) in [(true, Duration::ZERO), (false, HOUR)] {
+        let mut story = Story::new();
+        let first = enter(&mut story, 1);
+        log_withdrawal(&mut story, &first);
+        log_recall(&mut story, &first);
+        let revoke = |story: &mut Story| {
+            story.world.now = NOON;
+            let leaves = Role::ALL.map(|role| revocation(story, &first, role, 1));
+            story.world.now = NOON.plus(delay);
+            for leaf in leaves {
+                story.world.log_leaf(leaf);
+            }
+        };
+
+        if was_logged {
+            revoke(&mut story);
+        }
+        story.world.now = NOON.plus(delay);
+        story.log_statement(&first, "otto", Stated::Annulled);
+        revoke(&mut story);
+
+        let again = enter(&mut story, 2);
+        assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
+    }
+}
+
+/// Attack: a vault logs the ending, but not the recall that must follow it.
+#[test]
+fn an_ending_stops_its_own_request_without_a_recall() {
+    for stated in [Stated::Withdrawn, Stated::Annulled] {
+        let mut story = Story::new();
+        let case = enter(&mut story, 1);
+        story.approve(&case);
+        story.run_release_checks(&case).unwrap();
+
+        story.log_statement(&case, "otto", stated);
+        let refused = story.run_release_checks(&case).unwrap_err().to_string();
+        assert!(refused.contains("recalled"), "{refused}");
+    }
+}
+
+#[test]
+fn an_ending_has_only_the_open_orders_of_its_case_assessed_again() {
+    let mut story = Story::new();
+    let ended = enter(&mut story, 1);
+    log_recall(&mut story, &ended);
+    let open = type_again(&mut story, 2, 1);
+    let released = type_again(&mut story, 3, 1);
+    log_release(&mut story, &released);
+    let elsewhere = story.other_case(4);
+    story.submit_filing(elsewhere);
+    story.world.sync();
+
+    let sources = story.world.case_sources();
+    let again = sources
+        .earlier
+        .open_beside(sources.follower, ended.request.id());
+    assert_eq!(again, [open.request.id()]);
 }

@@ -40,6 +40,8 @@ struct Entry {
     is_stopped: bool,
     is_delivered: bool,
     is_before_retraction: bool,
+    /// Whether its order has ended since its entry, even if that was revoked.
+    is_before_ending: bool,
     /// The statements that have ended its order, with their times.
     endings: Vec<(Stated, Timestamp)>,
     logged: Case,
@@ -74,7 +76,7 @@ fn expected_row(entries: &[Entry], order: Order, is_narrow: bool) -> Row {
     });
     let is_duplicate = of_case().any(|entry| {
         (is_narrow || !entry.is_narrow)
-            && entry.endings.is_empty()
+            && !entry.is_before_ending
             && !entry.is_before_retraction
             && (!entry.is_stopped || (entry.is_delivered && entry.order == order))
     });
@@ -130,7 +132,8 @@ fn enter(story: &mut Story, salt: u8, order: Order, is_narrow: bool) -> Case {
 }
 
 /// Does one random thing to an earlier request.
-fn change(story: &mut Story, entry: &mut Entry, rng: &mut StdRng) {
+fn change(story: &mut Story, entries: &mut [Entry], rng: &mut StdRng) {
+    let entry = &mut entries[rng.random_range(0..entries.len())];
     match rng.random_range(0..5) {
         0 | 1 if !entry.is_stopped && !entry.is_delivered => {
             log_release(story, &entry.logged);
@@ -159,6 +162,11 @@ fn change(story: &mut Story, entry: &mut Entry, rng: &mut StdRng) {
                 log_recall(story, &entry.logged);
                 entry.is_stopped = true;
             }
+
+            let order = entry.order;
+            for entry in entries.iter_mut().filter(|entry| entry.order == order) {
+                entry.is_before_ending = true;
+            }
         }
         _ => {}
     }
@@ -173,7 +181,7 @@ fn play(seed: u64) -> Vec<Row> {
     let retraction_step = rng.random_range(0..2 * STEPS);
     for step in 0..STEPS {
         let is_afternoon = step >= STEPS / 2;
-        if is_afternoon {
+        if step == STEPS / 2 {
             story.world.now = NOON.plus(2 * HOUR);
         }
         if step == retraction_step {
@@ -184,8 +192,7 @@ fn play(seed: u64) -> Vec<Row> {
         }
 
         if !entries.is_empty() && rng.random_bool(0.6) {
-            let index = rng.random_range(0..entries.len());
-            change(&mut story, &mut entries[index], &mut rng);
+            change(&mut story, &mut entries, &mut rng);
             continue;
         }
 
@@ -214,6 +221,7 @@ fn play(seed: u64) -> Vec<Row> {
             is_stopped: is_refused,
             is_delivered: false,
             is_before_retraction: false,
+            is_before_ending: false,
             endings: Vec::new(),
             logged,
         });

@@ -265,8 +265,16 @@ fn an_emergency_is_not_repeated_once_its_validation_is_overdue() {
         }
         log_steps(&mut story, 1, &[InEffect]);
 
+        story.world.now = NOON.plus(46 * HOUR);
         let in_time = by_police(&mut story, 3);
         assert!(is_repetition(&mut story, &in_time), "{validation:?}");
+        let seat = seat(Role::Workflow, 1);
+        let (_, known) = story.world.assemble_case(&in_time, seat).unwrap();
+        let hours = if is_allowed { 46 + 48 } else { 48_u32 };
+        assert_eq!(
+            known.facts().unwrap().validate_by,
+            Some(NOON.plus(hours * HOUR))
+        );
         log_recall(&mut story, &in_time);
 
         story.world.now = NOON.plus(48 * HOUR);
