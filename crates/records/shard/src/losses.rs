@@ -23,6 +23,7 @@ use crate::state::tables::LOSSES;
 const OPEN: &[u8] = b"open";
 const CLOSED: &[u8] = b"closed";
 const DECLARED: &[u8] = b"declared";
+const WAITING: &[u8] = b"waiting";
 /// The number of closed losses that are listed separately. Beyond it, the two oldest become one
 /// that covers both.
 const SEPARATE_LOSSES: usize = 64;
@@ -49,9 +50,9 @@ pub fn declared(store: &dyn ReadStore) -> Result<DeclaredLoss, StoreError> {
 }
 
 /// Logs an operator's declaration. A new or longer loss takes effect at once, because a letter
-/// without its reservation would mislead a court. For the same reason, it takes two operators in a
-/// row to shorten or withdraw a loss. Repeating the time that is in effect cancels the first step.
-/// So does a restore or a recovery, because it may have lost such a cancellation.
+/// without its reservation would mislead a court. For the same reason, it takes two operators to
+/// shorten or withdraw a loss. The first one's next declaration cancels her step. So does a restore
+/// or a recovery, because it may have lost such a cancellation.
 pub(crate) fn declare(
     machine: &mut Machine<'_>,
     since: Option<Timestamp>,
@@ -62,17 +63,24 @@ pub(crate) fn declare(
     }
 
     let mut state = declared(machine.reader())?;
-    let last = state.declarations.last();
-    if since == state.since() && last.is_none_or(|last| last.since == since) {
+    let has_own_steps = machine.has(Feature::OwnLossSteps)?;
+    let mut waiting: Vec<LossDeclaration> = if has_own_steps {
+        read(machine.reader(), LOSSES, WAITING)?.unwrap_or_default()
+    } else {
+        Vec::from_iter(state.declarations.last().cloned())
+    };
+
+    let is_cancelled =
+        |step: &LossDeclaration| step.since != since && (step.by == machine.by || !has_own_steps);
+    if since == state.since() && !waiting.iter().any(is_cancelled) {
         return Ok(Outcome::Accepted);
     }
 
+    waiting.retain(|step| step.by != machine.by && now < step.at.plus(CONFIRM_WITHIN));
     let is_longer = since.is_some_and(|new| state.since().is_none_or(|old| new < old));
-    let is_seconded = match last {
-        Some(first) if first.since == since && first.by != machine.by => {
-            now < first.at.plus(CONFIRM_WITHIN) && !has_loss_after(machine.reader(), first.at)?
-        }
-        _ => false,
+    let is_seconded = match waiting.iter().rfind(|step| step.since == since) {
+        Some(first) => !has_loss_after(machine.reader(), first.at)?,
+        None => false,
     };
     if is_longer || is_seconded {
         // A correction keeps the end, so that it casts no doubt on this cluster's own records.
@@ -82,6 +90,15 @@ pub(crate) fn declare(
 
     let declaration = LossDeclaration::new(since, machine.by.clone(), now);
     machine.log(declaration.leaf())?;
+    if has_own_steps {
+        if is_seconded {
+            waiting.clear();
+        } else if since != state.since() {
+            waiting.push(declaration.clone());
+        }
+        write(machine.store, LOSSES, WAITING, &waiting)?;
+    }
+
     state.declarations.push(declaration);
     if state.declarations.len() > KEPT_DECLARATIONS {
         state.declarations.remove(0);

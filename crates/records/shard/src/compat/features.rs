@@ -359,4 +359,7 @@ features! {
     OrderEndings = 23,
     /// A record without a content tag repeats a stored one only if their ranks do not differ.
     RankedDuplicates = 23,
+    /// Only its own operator can cancel the first step of shortening or withdrawing a declared
+    /// loss.
+    OwnLossSteps = 23,
 }

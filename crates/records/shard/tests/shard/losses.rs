@@ -2,10 +2,14 @@
 
 use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::loss::Loss;
+use bailiwick_envelope::signers::Right;
 use bailiwick_shard::rejection::SignerRejection;
-use bailiwick_shard::{CONFIRM_WITHIN, CommandBody, Outcome, Rejection, query, record_loss};
+use bailiwick_shard::{
+    CONFIRM_WITHIN, CommandBody, Feature, Outcome, Rejection, query, record_loss,
+};
 use bailiwick_types::{Role, Timestamp};
 
+use crate::compat::version_before;
 use crate::world::*;
 use crate::{backups, continuation, signed};
 
@@ -153,6 +157,42 @@ fn repeating_the_time_in_effect_cancels_a_waiting_shortening_or_withdrawal() {
         declare(&mut world, "olga", waiting);
         assert_eq!(query::declared_loss(&world.store).unwrap().since(), waiting);
     }
+}
+
+/// The third operator also makes more declarations than a group keeps.
+#[test]
+fn a_third_operator_cannot_cancel_a_correction() {
+    let start = |day: u64| Some(Timestamp::from_seconds(day * 86_400));
+    let since = |world: &World| query::declared_loss(&world.store).unwrap().since();
+    let corrected = |version| {
+        let mut world = signed::rooted();
+        world.adopt_version(version);
+        let mut staff = signed::staff();
+        staff.insert(signed::grant(Right::Operator, "otto"));
+        signed::trust(&mut world, staff);
+
+        declare(&mut world, "otto", start(100));
+        declare(&mut world, "olga", None);
+        declare(&mut world, "otto", start(100));
+        declare(&mut world, "otto", start(200));
+        for day in (30..100).rev() {
+            declare(&mut world, "otto", start(day));
+        }
+        assert_eq!(since(&world), start(30));
+
+        declare(&mut world, "omar", None);
+        world
+    };
+
+    let earlier = corrected(version_before(Feature::OwnLossSteps));
+    assert_eq!(since(&earlier), start(30));
+    let mut world = corrected(Feature::OwnLossSteps.version());
+    assert_eq!(since(&world), None);
+
+    // The two steps are used up, so neither helps to withdraw a later declaration.
+    declare(&mut world, "otto", start(1));
+    declare(&mut world, "omar", None);
+    assert_eq!(since(&world), start(1));
 }
 
 /// Puts the shard through a backup and a restore, and returns the loss that this adds.
