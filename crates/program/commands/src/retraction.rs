@@ -274,8 +274,9 @@ async fn decide(
              deleted after seven days"
         }
         RetractionAction::Undo => {
-            "Once a reviewer of each committee has signed, the records that are still stored count \
-             again. After `deleted_from`, every answer for these kinds and dates gets a reservation"
+            "If a reviewer of each committee signs within seven days, the records that are still \
+             stored count again. After `deleted_from`, every answer for these kinds and dates gets \
+             a reservation"
         }
         _ => "The retraction then never takes effect",
     };
@@ -295,7 +296,7 @@ async fn decide(
         return Ok(());
     }
 
-    let statement = state.retraction.statement(action);
+    let statement = state.retraction.statement_at(action, now());
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
     let home = ShardId::home(state.retraction.jurisdiction);
     let message = (home, SignedHoldDecision::from(decision));
@@ -393,8 +394,7 @@ fn fields(state: &RetractionState, review: Review) -> Vec<(&'static str, String)
     let filter = &retraction.filter;
     let kinds: Vec<String> = filter.kinds.iter().map(ToString::to_string).collect();
     let signed: Vec<String> = state
-        .decisions
-        .iter()
+        .decisions_at(now())
         .filter_map(|(decision, by)| {
             let action = retraction.action_of(decision)?.as_str();
             Some(format!("{by} ({}): {action}", decision.role))

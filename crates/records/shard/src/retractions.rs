@@ -12,7 +12,7 @@
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::retraction::{
     RETRACTED_ACCOUNTS, RETRACTIONS_PER_PAGE, RetractedCount, Retraction, RetractionAction,
-    RetractionPhase, RetractionState,
+    RetractionPhase, RetractionState, has_lapsed,
 };
 use bailiwick_envelope::retraction_review::RetractionSize;
 use bailiwick_envelope::schedule::DAY;
@@ -20,7 +20,7 @@ use bailiwick_envelope::signers::Right;
 use bailiwick_envelope::tally::CaseEvent;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, HoldId, Name};
+use bailiwick_types::{Digest, HoldId, Name, Timestamp};
 
 use crate::administration::enrolment::check_sender;
 use crate::administration::root::{reviewer_keys, root};
@@ -160,6 +160,12 @@ fn reviewer(
     })
 }
 
+/// Returns whether the shard knows the form of a decision. Earlier versions take one with a date
+/// for a decision about something else.
+fn is_known_form(machine: &Machine<'_>, decision: &SignedHoldDecision) -> Result<bool, StoreError> {
+    Ok(decision.statement.until == Timestamp(0) || machine.has(Feature::DatedUndoings)?)
+}
+
 /// Returns whether a present reviewer of each committee has signed an action.
 fn is_signed(
     machine: &Machine<'_>,
@@ -168,7 +174,9 @@ fn is_signed(
 ) -> Result<bool, StoreError> {
     let mut signers = Vec::new();
     for (decision, _) in &state.decisions {
-        signers.extend(reviewer(machine, decision)?.map(|person| (decision, person)));
+        if is_known_form(machine, decision)? {
+            signers.extend(reviewer(machine, decision)?.map(|person| (decision, person)));
+        }
     }
     let origin = &machine.state.origin;
     Ok(state.retraction.is_signed(action, origin, signers))
@@ -178,9 +186,11 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
     machine.check_home()?;
     let id = Digest(decision.statement.hold.0);
     let mut state = load(machine.reader(), id)?.ok_or(RetractionRejection::Unknown(id))?;
+    let is_known = is_known_form(machine, &decision)?;
     let action = state
         .retraction
         .action_of(&decision)
+        .filter(|_| is_known)
         .ok_or(RetractionRejection::Signature)?;
     if state.decisions.iter().any(|(known, _)| *known == decision) {
         return Ok(());
@@ -202,14 +212,27 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
         .verify_in(&machine.state.origin)
         .map_err(|_| RetractionRejection::Signature)?;
 
-    let seat = (decision.role, decision.slot);
-    state.decisions.retain(|(known, _)| {
-        known.statement != decision.statement || (known.role, known.slot) != seat
-    });
+    if action == RetractionAction::Undo && machine.has(Feature::DatedUndoings)? {
+        // After a clock jump, the true time may be as early as the deletion time.
+        let earliest = machine.deletion_time();
+        let latest = machine.stamp.plus(HEADER_CLOCK_SKEW);
+        if has_lapsed(&decision, earliest) || decision.statement.until > latest {
+            return Err(RetractionRejection::UndoingDate.into());
+        }
+        state
+            .decisions
+            .retain(|(known, _)| !has_lapsed(known, earliest));
+    }
 
-    let has_signed = |(known, by): &(SignedHoldDecision, Name)| {
-        known.statement == decision.statement && *by == person
-    };
+    let is_same_action =
+        |known: &SignedHoldDecision| known.statement.action == decision.statement.action;
+    let seat = (decision.role, decision.slot);
+    state
+        .decisions
+        .retain(|(known, _)| !is_same_action(known) || (known.role, known.slot) != seat);
+
+    let has_signed =
+        |(known, by): &(SignedHoldDecision, Name)| is_same_action(known) && *by == person;
     if person == state.retraction.entered_by || state.decisions.iter().any(has_signed) {
         return Err(RetractionRejection::SamePerson(person).into());
     }

@@ -121,8 +121,7 @@ impl RetractionCase {
         let agreement = retraction.statement(RetractionAction::Agree);
         let signers = |has_agreed: bool| {
             state
-                .decisions
-                .iter()
+                .decisions_at(now)
                 .filter(|(decision, _)| (decision.statement == agreement) == has_agreed)
                 .map(|(_, person)| person.clone())
                 .collect()

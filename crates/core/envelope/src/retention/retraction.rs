@@ -3,10 +3,11 @@
 //!
 //! ```text
 //! id       = H("command", "retraction", jurisdiction, filter, accounts, reason, clerk, time)
-//! decision = Sig(reviewer, "hold", id, agree | refuse | undo, 0, id, R, m)
+//! decision = Sig(reviewer, "hold", id, agree | refuse | undo, t, id, R, m)
 //! ```
 //! A decision has the form of one about a hold. It cannot be mistaken for one, because it has the
-//! id in place of a root over records.
+//! id in place of a root over records. `t` is the time at which an undoing was signed, and 0 for the
+//! other decisions.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,7 +20,8 @@ use serde::{Deserialize, Serialize};
 use crate::hold::{HoldAction, HoldStatement, SignedHoldDecision};
 use crate::tags::{HashTag, hash};
 
-/// How long a retraction waits for its reviewers, and how long its records then stay stored.
+/// How long a retraction waits for its reviewers, and how long its records then stay stored. A
+/// signature for its undoing waits as long for the second one.
 pub const RETRACTION_DELAY: Duration = Duration::from_secs(7 * 86_400);
 /// The most pseudonyms that one retraction can name. They take 64 KiB.
 pub const RETRACTED_ACCOUNTS: usize = 4096;
@@ -155,7 +157,17 @@ impl Retraction {
             && self.names(subject)
     }
 
-    /// Returns the statement that a reviewer signs to take this action.
+    /// Returns the statement that a reviewer signs at `now` to take this action. Only an undoing is
+    /// dated, because the other actions lapse with the retraction.
+    pub fn statement_at(&self, action: RetractionAction, now: Timestamp) -> HoldStatement {
+        let mut statement = self.statement(action);
+        if action == RetractionAction::Undo {
+            statement.until = now;
+        }
+        statement
+    }
+
+    /// Returns an action's statement without a date. Stored undoings may have this form too.
     pub fn statement(&self, action: RetractionAction) -> HoldStatement {
         let id = self.id();
         HoldStatement {
@@ -174,31 +186,45 @@ impl Retraction {
     pub fn action_of(&self, decision: &SignedHoldDecision) -> Option<RetractionAction> {
         RetractionAction::ALL
             .into_iter()
-            .find(|action| self.statement(*action) == decision.statement)
+            .find(|action| self.is_stated(*action, &decision.statement))
+    }
+
+    fn is_stated(&self, action: RetractionAction, statement: &HoldStatement) -> bool {
+        self.statement_at(action, statement.until) == *statement
     }
 
     /// Returns whether two people other than the clerk, one of each committee, have signed an
-    /// action. Each decision comes with the reviewer who has its key in its slot. `log` is the
-    /// origin of a log of the cluster.
+    /// action, less than [`RETRACTION_DELAY`] apart if it is dated. Each decision comes with the
+    /// reviewer who has its key in its slot. `log` is the origin of a log of the cluster.
     pub fn is_signed<'a>(
         &self,
         action: RetractionAction,
         log: &str,
         decisions: impl IntoIterator<Item = (&'a SignedHoldDecision, Name)>,
     ) -> bool {
-        let statement = self.statement(action);
         let (workflow, legal): (Vec<_>, Vec<_>) = decisions
             .into_iter()
             .filter(|(decision, person)| {
-                decision.statement == statement
+                self.is_stated(action, &decision.statement)
                     && *person != self.entered_by
                     && decision.verify_in(log).is_ok()
             })
             .partition(|(decision, _)| decision.role == Role::Workflow);
-        workflow
-            .iter()
-            .any(|(_, first)| legal.iter().any(|(_, second)| first != second))
+        workflow.iter().any(|(first, first_person)| {
+            legal.iter().any(|(second, second_person)| {
+                first_person != second_person
+                    && !has_lapsed(first, second.statement.until)
+                    && !has_lapsed(second, first.statement.until)
+            })
+        })
     }
+}
+
+/// Returns whether a decision about a retraction is a signature for its undoing that is too old at
+/// `now` to be completed by a second one.
+pub fn has_lapsed(decision: &SignedHoldDecision, now: Timestamp) -> bool {
+    let statement = decision.statement;
+    statement.action == HoldAction::Release && statement.until.plus(RETRACTION_DELAY) <= now
 }
 
 /// What a reviewer can decide about a retraction.
@@ -334,11 +360,22 @@ impl RetractionState {
 
     /// Returns the phase at `now`.
     pub fn phase_at(&self, now: Timestamp) -> RetractionPhase {
-        let has_lapsed = self.retraction.entered_at.plus(RETRACTION_DELAY) <= now;
+        let is_too_late = self.retraction.entered_at.plus(RETRACTION_DELAY) <= now;
         match self.phase {
-            RetractionPhase::Waiting if has_lapsed => RetractionPhase::Lapsed,
+            RetractionPhase::Waiting if is_too_late => RetractionPhase::Lapsed,
             phase => phase,
         }
+    }
+
+    /// Iterates over the decisions that have not lapsed at `now`, each with its reviewer.
+    pub fn decisions_at(
+        &self,
+        now: Timestamp,
+    ) -> impl Iterator<Item = &(SignedHoldDecision, Name)> {
+        let is_undone = self.phase == RetractionPhase::Undone;
+        self.decisions
+            .iter()
+            .filter(move |(decision, _)| is_undone || !has_lapsed(decision, now))
     }
 
     /// Returns whether reviewers can take an action at `now`. They can agree again to a retraction

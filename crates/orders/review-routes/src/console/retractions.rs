@@ -16,29 +16,30 @@ use bailiwick_types::ShardId;
 use super::Console;
 
 /// Converts a retraction, with the decisions that the caller can sign. A committee gives each
-/// decision once.
+/// decision once, unless its signature lapses.
 fn with_offers(
     console: &Call<Console>,
     roster: &TrustRoster,
     state: &RetractionState,
 ) -> RetractionCase {
+    let now = now();
     let seat = console.seat();
     let retraction = &state.retraction;
     let is_signed = |offer: &SignedHoldDecision| {
-        state.decisions.iter().any(|(known, _)| {
-            (known.statement, known.role) == (offer.statement, seat.role)
+        state.decisions_at(now).any(|(known, _)| {
+            (known.statement.action, known.role) == (offer.statement.action, seat.role)
                 && roster
                     .reviewer(known.role, known.slot, &known.reviewer)
                     .is_some()
         })
     };
 
-    let mut case = RetractionCase::new(state, now());
+    let mut case = RetractionCase::new(state, now);
     case.offers = RetractionAction::ALL
         .into_iter()
-        .filter(|action| state.allows(*action, now()) && retraction.entered_by != console.caller.id)
+        .filter(|action| state.allows(*action, now) && retraction.entered_by != console.caller.id)
         .map(|action| {
-            SignedHoldDecision::unsigned(retraction.statement(action), seat.role, seat.slot)
+            SignedHoldDecision::unsigned(retraction.statement_at(action, now), seat.role, seat.slot)
         })
         .filter(|offer| !is_signed(offer))
         .map(|offer| hex::encode(offer.to_bytes()))

@@ -362,4 +362,6 @@ features! {
     /// Only its own operator can cancel the first step of shortening or withdrawing a declared
     /// loss.
     OwnLossSteps = 23,
+    /// A signature for the undoing of a retraction is dated, and lapses.
+    DatedUndoings = 23,
 }

@@ -37,4 +37,10 @@ pub enum RetractionRejection {
     /// A copy for a partition lacks the signatures that it needs.
     #[error("a present reviewer of each committee must have signed this")]
     Unproven,
+    /// A signature for an undoing has no date, has lapsed, or is dated in the future.
+    #[error(
+        "the undoing must be dated within the last seven days: check the clock of the machine that \
+         signed it, and upgrade its program if that is release 1.7.0"
+    )]
+    UndoingDate,
 }

@@ -3,7 +3,7 @@
 
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::ending::{Ending, EndingKind};
-use bailiwick_envelope::hold::{HoldAction, HoldDecision};
+use bailiwick_envelope::hold::{HoldAction, HoldDecision, SignedHoldDecision};
 use bailiwick_envelope::numbers::NumberEnd;
 use bailiwick_envelope::retraction::RetractionAction::{Agree, Refuse, Undo};
 use bailiwick_envelope::retraction::{
@@ -27,7 +27,7 @@ use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
 use crate::partitions::{COUNT, subject_in};
 use crate::retention::{kept, sweep};
 use crate::searches::find_all_in;
-use crate::signed::{freeze, refused};
+use crate::signed::{ORIGIN, freeze, refused};
 use crate::world::*;
 use crate::{continuation, holds, numbers_in_use};
 
@@ -48,6 +48,16 @@ fn signed(retraction: &Retraction, action: RetractionAction, role: Role) -> Hold
     HoldDecision::sign(retraction.statement(action), role, slot(1), &key)
 }
 
+fn signed_at(
+    retraction: &Retraction,
+    action: RetractionAction,
+    role: Role,
+    at: Timestamp,
+) -> HoldDecision {
+    let key = reviewer(role, slot(1));
+    HoldDecision::sign(retraction.statement_at(action, at), role, slot(1), &key)
+}
+
 fn deciding(decision: HoldDecision) -> CommandBody {
     CommandBody::Retraction(RetractionStep::Decide(Box::new(decision.into())))
 }
@@ -58,8 +68,13 @@ pub fn enter(world: &mut World, retraction: &Retraction) {
 
 /// Has a reviewer of each of these committees take an action.
 pub fn act(world: &mut World, retraction: &Retraction, action: RetractionAction, roles: &[Role]) {
+    let adopted = query::adopted_version(&world.store).unwrap();
     for role in roles {
-        let body = deciding(signed(retraction, action, *role));
+        let body = deciding(if Feature::DatedUndoings.is_in(adopted) {
+            signed_at(retraction, action, *role, world.now)
+        } else {
+            signed(retraction, action, *role)
+        });
         assert_eq!(world.by("member", body), Outcome::Accepted);
     }
 }
@@ -382,6 +397,75 @@ fn it_takes_a_reviewer_of_each_committee() {
         RetractionPhase::Undone,
     ];
     assert_eq!(phases, expected);
+}
+
+#[test]
+fn a_signature_for_an_undoing_lapses_after_seven_days() {
+    let mut world = ready();
+    let retraction = retract(&mut world, START);
+    let undoing = |role, at| deciding(signed_at(&retraction, Undo, role, at));
+    let is_undone = |world: &World| state(world, &retraction).phase == RetractionPhase::Undone;
+    let first = world.now;
+    act(&mut world, &retraction, Undo, &[Role::Workflow]);
+
+    let mut in_time = world.clone();
+    delete_after(&mut in_time, 6);
+    act(&mut in_time, &retraction, Undo, &[Role::LegalReview]);
+    assert!(is_undone(&in_time));
+    let listed = |world: &World, at| state(world, &retraction).decisions_at(at).count();
+    assert_eq!(listed(&in_time, first.plus(DAY * 30)), 4);
+
+    // The second reviewer gains nothing by an early date, or by sending the first signature again.
+    delete_after(&mut world, 7);
+    assert_eq!(listed(&world, world.now), 2);
+    let backdated = undoing(Role::LegalReview, first.plus(DAY));
+    assert_eq!(world.by("member", backdated), Outcome::Accepted);
+    assert!(!is_undone(&world));
+    for at in [first, Timestamp(0), world.now.plus(DAY)] {
+        let rejected = rejection(&mut world, "member", undoing(Role::Workflow, at));
+        assert_eq!(rejected, RetractionRejection::UndoingDate);
+    }
+
+    act(&mut world, &retraction, Undo, &[Role::Workflow]);
+    assert!(is_undone(&world));
+}
+
+/// Approvers and further partitions check an undoing long after it was signed.
+#[test]
+fn two_signatures_prove_an_undoing_only_if_their_dates_are_close() {
+    let retraction = since(START, START);
+    let is_signed = |times: [Timestamp; 2]| {
+        let decisions: [SignedHoldDecision; 2] =
+            [0, 1].map(|index| signed_at(&retraction, Undo, Role::ALL[index], times[index]).into());
+        let people = ["anna", "dora"].map(name);
+        retraction.is_signed(Undo, ORIGIN, decisions.iter().zip(people))
+    };
+
+    let [near, far] = [6, 7].map(|days| START.plus(DAY * days));
+    let undated = Timestamp(0);
+    for times in [[START, near], [near, START], [undated, undated]] {
+        assert!(is_signed(times), "{times:?}");
+    }
+    for times in [[START, far], [far, START], [undated, START]] {
+        assert!(!is_signed(times), "{times:?}");
+    }
+}
+
+#[test]
+fn an_undated_first_signature_lapses_at_the_upgrade() {
+    let mut world = World::governed();
+    world.adopt_version(version_before(Feature::DatedUndoings));
+    let retraction = retract(&mut world, START);
+    act(&mut world, &retraction, Undo, &[Role::Workflow]);
+
+    // A replica of the earlier release rejects a date, so this one must too.
+    let dated = deciding(signed_at(&retraction, Undo, Role::LegalReview, world.now));
+    let rejected = rejection(&mut world, "member", dated.clone());
+    assert_eq!(rejected, RetractionRejection::Signature);
+
+    world.adopt();
+    assert_eq!(world.by("member", dated), Outcome::Accepted);
+    assert_eq!(state(&world, &retraction).phase, RetractionPhase::InEffect);
 }
 
 #[test]

@@ -8,8 +8,8 @@ use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::index::IndexedRecord;
 use bailiwick_envelope::retraction::{Retraction, RetractionState};
-use bailiwick_shard::{CommandBody, RetractionStep, query};
-use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym};
+use bailiwick_shard::{CommandBody, Feature, RetractionStep, query};
+use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym, Timestamp};
 
 use crate::Vault;
 use crate::calls::COPY_RETRACTION;
@@ -45,6 +45,12 @@ impl Vault {
         self.check_enrolled(call.peer, shard).await?;
 
         let id = Digest(decision.statement.hold.0);
+
+        // While a vault runs 1.7.0, the group would reject a dated undoing too, but could not say
+        // which vault to upgrade.
+        if decision.statement.until != Timestamp(0) {
+            self.versions.check(Feature::DatedUndoings.version())?;
+        }
 
         let step = RetractionStep::Decide(Box::new(decision));
         self.propose(call, shard, CommandBody::Retraction(step))
