@@ -1,4 +1,4 @@
-//! Tests a partition that is down while a hold on one of its subjects is agreed, and comes back
+//! Tests a partition that is down while a hold on one of its subjects is entered, and comes back
 //! while its home group is down. It deletes nothing until it has learned of the hold, and does not
 //! block other partitions in the meantime (docs/decisions/0008-partitions.md).
 //!
@@ -10,19 +10,23 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use bailiwick_api::hold::HoldView;
+use bailiwick_api::hold::{HoldStep, HoldView};
+use bailiwick_casework::holds;
 use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::holds::{decide_hold, read_hold};
 use bailiwick_commands::setup::{NodesFile, read_new_policy};
 use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
 use bailiwick_devcluster::stage::home;
-use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldStatement};
+use bailiwick_envelope::change::PreservationPhase;
+use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
 use bailiwick_envelope::partition::partition_of;
+use bailiwick_envelope::preservation::HoldOrigin;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_tests::clocks::Clocks;
 use bailiwick_tests::{
     PATIENCE, Running, cluster_at, eventually, failed, files, ip, prepared_blank_cluster, rewrite,
 };
-use bailiwick_types::{Digest, HoldId, NodeId, ShardId, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, NodeId, ShardId, Timestamp};
 
 use super::{FORGOTTEN, PARTITIONS, binary, done, kept, prepare, text};
 
@@ -53,12 +57,11 @@ async fn a_partition_that_missed_a_hold_keeps_the_held_record() -> anyhow::Resul
         [&held, &unheld, &elsewhere].map(|account| ip(account, "FR", "192.0.2.46", 4600, &seen));
     cluster.put(records.into()).await?;
 
-    let hold = a_hold_waits_for_its_second_person(&cluster, &held).await?;
     the_partition_is_allowed_to_delete(&cluster).await?;
 
-    // The hold is agreed without the partition, and all three records become due.
+    // The hold is entered without the partition, and all three records become due.
     kill(&mut cluster, vaults_of(ABSENT))?;
-    the_second_person_agrees(&cluster, &hold).await?;
+    let hold = enter_hold(&cluster, &held).await?;
     clocks.forward(1)?;
     is_swept(&cluster, &elsewhere).await?;
 
@@ -79,7 +82,10 @@ async fn a_partition_that_missed_a_hold_keeps_the_held_record() -> anyhow::Resul
         kept(&cluster, &held).await? == 1,
         "the held record was deleted"
     );
-    Ok(())
+
+    the_first_person_agrees(&cluster, &hold)?;
+    kill(&mut cluster, vaults_of(ABSENT))?;
+    the_second_person_agrees(&cluster, &hold).await
 }
 
 /// Starts a cluster whose French partitions are on the vaults of [`PLACES`].
@@ -163,22 +169,43 @@ fn account_in(cluster: &Running, prefix: &str, partition: u16) -> anyhow::Result
     }
 }
 
-/// Places a hold, and has one of the two required people agree. The hold protects nothing yet.
-async fn a_hold_waits_for_its_second_person(
-    cluster: &Running,
-    account: &str,
-) -> anyhow::Result<HoldView> {
-    let place = ["hold", "place", "--subject", account, "--case", "mod-4712"];
-    let why = ["--basis", "terms, section 4"];
-    let place = [&place[..], &why, &["--jurisdiction", "FR", "--yes"]].concat();
-    let hold = text(&done(cluster, INTAKE, &place)?, "hold")?;
+/// Enters a hold on an account's addresses. The command is of no use here, because it first looks
+/// the account up.
+async fn enter_hold(cluster: &Running, account: &str) -> anyhow::Result<HoldView> {
+    let now = bailiwick_client::now();
+    let order = HoldOrder {
+        jurisdiction: home(),
+        scope: vec![ScopeLine {
+            subject: cluster.subject(account)?,
+            categories: vec![Category::Ip],
+            from: Minute(0),
+            to: now.minute(),
+        }],
+        authority: INTAKE.parse()?,
+        basis: "terms, section 4".to_owned(),
+        entered_by: INTAKE.parse()?,
+        placed_at: now,
+        expires_at: now.plus(Duration::from_secs(10 * 86_400)),
+        salt: [1; 32],
+    };
+    let step = HoldStep::Place {
+        order: Box::new(order),
+        origin: HoldOrigin::Moderation("mod-4712".to_owned()),
+    };
+
+    let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    let hold = holds::change(&intake, home(), step).await.map_err(failed)?;
+    ensure!(hold.phase == PreservationPhase::Received, "{hold:?}");
+    Ok(hold)
+}
+
+/// Has one of the two required people agree.
+fn the_first_person_agrees(cluster: &Running, hold: &HoldView) -> anyhow::Result<()> {
+    let hold = hold.id.to_string();
     let agree = ["hold", "agree", &hold, "--jurisdiction", "FR", "--yes"];
     let first = done(cluster, "anna", &agree)?;
     ensure!(text(&first, "state")? == "received", "{first}");
-    let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
-    read_hold(&intake, home(), hold.parse::<HoldId>()?)
-        .await?
-        .context("the hold")
+    Ok(())
 }
 
 /// Waits until the home group has allowed the partition to delete records, before which it refuses

@@ -36,7 +36,7 @@ use crate::output::{Output, counted};
 /// `bailiwick hold`.
 #[derive(Debug, Subcommand)]
 pub enum HoldVerb {
-    /// Propose a hold; it preserves nothing until enough people have agreed.
+    /// Enter a hold; it keeps the records at once, and reviewers then decide on it.
     Place(Box<PlaceHold>),
     /// Agree to a proposed hold, and sign that on this device.
     Agree(HoldOptions),
@@ -310,7 +310,7 @@ fn confirm_hold_order(
 ) -> Result<Option<HoldOrder>, Failure> {
     let order = order(caller, options, jurisdiction, origin)?;
     let consequences = format!(
-        "once enough people agree, the subject's records in {jurisdiction} are kept until {}; the \
+        "unless reviewers refuse, the subject's records in {jurisdiction} are kept until {}; the \
          hold discloses nothing",
         order.expires_at
     );
@@ -368,7 +368,7 @@ fn check_not_started(view: &HoldView) -> Result<(), Failure> {
     }
 
     Err(Failure::refused(
-        "the hold already preserves records",
+        "reviewers have already agreed to the hold",
         format!("it is {}", view.phase.as_str()),
         format!(
             "to end it, {} sign `bailiwick hold release {} --jurisdiction {}`",

@@ -268,9 +268,13 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::DeclareLoss(since) => losses::declare(machine, since),
         Job::Adopt(version) => {
             let had_late_undoing = machine.has(Feature::LateUndoing)?;
+            let had_waiting_holds = machine.has(Feature::WaitingHolds)?;
             let outcome = adopt(machine, version)?;
             if !had_late_undoing && machine.has(Feature::LateUndoing)? {
                 retractions::follow_earlier_undoings(machine)?;
+            }
+            if !had_waiting_holds && machine.has(Feature::WaitingHolds)? {
+                holds::protect_waiting(machine)?;
             }
             Ok(outcome)
         }

@@ -196,7 +196,7 @@ leaves! {
     EraseIntent = 22 "erase-intent" (intent: EraseIntent),
     /// A member has destroyed a period's keys.
     Erased = 23 "erased" (erased: ErasureAttestation),
-    /// A hold was entered. It protects records from deletion once enough reviewers approve it.
+    /// A hold was entered. It protects records from deletion, and waits for its reviewers.
     Hold = 24 "hold" (hold: Box<HoldOrder>),
     /// A reviewer decided about a hold.
     HoldDecision = 25 "hold-decision" (hold_decision: HoldDecision),

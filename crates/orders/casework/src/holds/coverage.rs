@@ -59,7 +59,7 @@ pub enum Cover {
         /// It ends at this time, unless it is extended.
         until: Timestamp,
     },
-    /// A hold waits for reviewers, and protects nothing yet.
+    /// A hold waits for reviewers. They may refuse it, so no letter confirms it.
     Waiting,
     /// The search found nobody.
     Nobody,

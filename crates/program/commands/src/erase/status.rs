@@ -26,7 +26,7 @@ struct Row {
     state: String,
     /// The approvers that have not attested that they destroyed the period's keys.
     missing: Vec<String>,
-    /// The number of active holds that cover records of the period.
+    /// The number of open holds that cover records of the period.
     holds: usize,
     records_gone: Option<String>,
 }

@@ -10,6 +10,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{HoldId, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::compat::{Feature, has_feature};
 use crate::state::rows::{array, corrupt, decode_rows_by_id, page_after, read};
 use crate::state::tables::{HOLD_ENDS, HOLDS};
 
@@ -59,9 +60,19 @@ impl HoldRow {
         }
     }
 
-    /// Returns whether the hold protects its records at log time `now`.
-    pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
+    /// Returns whether reviewers have agreed to the hold, and it has not ended at log time `now`.
+    /// Only such a hold gets capsules.
+    pub(crate) fn is_in_force(&self, now: Timestamp) -> bool {
         self.phase_at(now).holds()
+    }
+
+    /// Returns whether the hold protects its records at log time `now`.
+    pub(crate) fn protects_at(
+        &self,
+        store: &dyn ReadStore,
+        now: Timestamp,
+    ) -> Result<bool, StoreError> {
+        protects(store, self.phase_at(now))
     }
 
     /// Returns whether an open hold waits for agreement, or has an extension or a release that too
@@ -83,6 +94,11 @@ pub(crate) fn has_ended(row: &HoldRow) -> bool {
 
 pub(crate) fn is_open(phase: Phase) -> bool {
     phase == Phase::Received || phase.holds()
+}
+
+/// Returns whether a hold in this phase protects its records from deletion.
+pub(crate) fn protects(store: &dyn ReadStore, phase: Phase) -> Result<bool, StoreError> {
+    Ok(phase.holds() || (phase == Phase::Received && has_feature(store, Feature::WaitingHolds)?))
 }
 
 /// Looks up a hold by its id.

@@ -364,4 +364,6 @@ features! {
     OwnLossSteps = 23,
     /// A signature for the undoing of a retraction is dated, and lapses.
     DatedUndoings = 23,
+    /// A hold keeps its records, and their keys, while it waits for its reviewers.
+    WaitingHolds = 23,
 }

@@ -7,6 +7,9 @@
 //! received -> rejected | cancelled | not-available (a moderation case without records)
 //! any hold that has not ended -> expired
 //! ```
+//! A hold protects its records from its entry until it ends, so that nobody can delete them while
+//! it waits for the reviewers.
+//!
 //! A hold that an authority asks for needs a ticket from an active authority in the register.
 //! Without [`Feature::UnsignedHoldOrders`], an enrolled officer must have signed that ticket. A
 //! hold that fails these checks is rejected and never stored. The committees' reviewers sign each
@@ -33,7 +36,8 @@ use crate::administration::changes::policy_terms;
 use crate::administration::enrolment::{check_sender, check_service};
 use crate::administration::{authorities, pseudonym_keys};
 use crate::cases::hold_rows::{
-    HOLDS_LIMIT, HoldRow, LoggedHoldDecision, ends_key, expired_holds, is_open, load,
+    self, HOLDS_LIMIT, HoldRow, LoggedHoldDecision, ends_key, expired_holds, is_open, load,
+    protects,
 };
 use crate::cases::request_rows::{self, has_entered};
 use crate::cases::{deletions, held_index};
@@ -101,20 +105,17 @@ fn save(
         machine.store.put(HOLD_ENDS, &key, &[])?;
     }
 
-    let was_indexed = before.is_some_and(|before| before.phase.holds());
-    if was_indexed != row.phase.holds() {
-        for line in &row.order.scope {
-            let key = held_key(&line.subject, held_index::BY_HOLD, &id.0);
-            if was_indexed {
-                machine.store.delete(HELD, &key)?
-            } else {
-                machine.store.put(HELD, &key, &[])?
-            }
-        }
+    let was_indexed = match before {
+        Some(before) => protects(machine.reader(), before.phase)?,
+        None => false,
+    };
+    let is_indexed = protects(machine.reader(), row.phase)?;
+    if was_indexed != is_indexed {
+        set_indexed(machine, id, &row.order, is_indexed)?;
     }
 
     write(machine.store, HOLDS, &id.0, row)?;
-    if was_indexed && !row.phase.holds() {
+    if was_indexed && !is_indexed {
         period_end::holder_ends(machine, &id.0)?;
     }
     if !is_open(row.phase) && before.is_none_or(|before| is_open(before.phase)) {
@@ -123,6 +124,38 @@ fn save(
     }
 
     tally::follow_hold(machine, id, row)
+}
+
+/// Lists a hold under its subjects, or removes it from there.
+fn set_indexed(
+    machine: &mut Machine<'_>,
+    id: &HoldId,
+    order: &HoldOrder,
+    is_indexed: bool,
+) -> Result<(), StoreError> {
+    for line in &order.scope {
+        let key = held_key(&line.subject, held_index::BY_HOLD, &id.0);
+        if is_indexed {
+            machine.store.put(HELD, &key, &[])?;
+        } else {
+            machine.store.delete(HELD, &key)?;
+        }
+    }
+    Ok(())
+}
+
+/// Protects the records of the holds that are waiting when the shard adopts
+/// [`Feature::WaitingHolds`].
+pub(crate) fn protect_waiting(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    for id in hold_rows::open(machine.reader())? {
+        if let Some(row) = load(machine.reader(), id)?
+            && row.phase == Phase::Received
+        {
+            set_indexed(machine, &id, &row.order, true)?;
+            period_end::hold_begins(machine, &id)?;
+        }
+    }
+    Ok(())
 }
 
 pub(crate) fn hold_outcome(row: &HoldRow) -> Outcome {
@@ -142,8 +175,7 @@ fn log_phase(machine: &mut Machine<'_>, id: HoldId, row: &HoldRow) -> Result<(),
     machine.log(LeafContent::Preservation(change)).map(drop)
 }
 
-/// Checks and stores a new hold. The caller has already checked who entered it. The hold protects
-/// nothing until a quorum of reviewers has agreed.
+/// Checks and stores a new hold. The caller has already checked who entered it.
 pub(crate) fn store_new_hold(
     machine: &mut Machine<'_>,
     order: HoldOrder,
@@ -190,6 +222,10 @@ pub(crate) fn store_new_hold(
     }
 
     save(machine, &id, None, &row)?;
+    if protects(machine.reader(), row.phase)? {
+        period_end::hold_begins(machine, &id)?;
+    }
+
     Ok(hold_outcome(&row))
 }
 

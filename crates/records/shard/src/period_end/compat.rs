@@ -104,7 +104,7 @@ fn scan_holds(
     let (holds, more) = hold_rows::page(store, closing.after, HOLDS_PER_STEP)?;
     for (id, hold) in holds {
         closing.after = Some(id);
-        if !hold.holds_at(machine.stamp) {
+        if !hold.is_in_force(machine.stamp) {
             continue;
         }
 

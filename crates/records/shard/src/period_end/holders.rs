@@ -364,7 +364,7 @@ fn find_holder(
     let store = machine.reader();
     let now = machine.deletion_time();
     if let Some(hold) = hold_rows::load(store, HoldId(id))? {
-        return if hold.holds_at(now) {
+        return if hold.protects_at(store, now)? {
             holder_of_hold(machine, number, period, &hold.order)
         } else {
             Ok(None)

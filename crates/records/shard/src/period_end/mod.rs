@@ -8,7 +8,7 @@
 //!   -> a whole committee has attested -> ShredPeriod deletes records and sessions in steps
 //! ```
 //! In a partitioned jurisdiction, `EndPeriod` does in each group what `ShredPeriod` does in a
-//! single one. A period stays for as long as an active hold or open request needs its records (see
+//! single one. A period stays for as long as an open hold or request needs its records (see
 //! `holders`). Its keys may be destroyed before a hold ends if enough approvers keep capsules of
 //! the held records (see `crate::period_end::capsules`). While the shard is frozen, approvers can
 //! only report steps that they have already taken.
@@ -60,7 +60,7 @@ pub use views::{OverdueKeys, closing, has_dropped, is_lasting, overdue_keys, pag
 pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
 
 impl ErasureRow {
-    /// Finds a hold or request that still needs a closed period's keys, because it is active and
+    /// Finds a hold or request that still needs a closed period's keys, because it is open and
     /// too few approvers keep capsules of its records.
     fn needs_keys(
         &self,
@@ -105,7 +105,7 @@ pub(crate) fn is_still_held(
     now: Timestamp,
 ) -> Result<bool, StoreError> {
     if let Some(hold) = hold_rows::load(store, named)? {
-        return Ok(hold.holds_at(now));
+        return hold.protects_at(store, now);
     }
     let request = request_rows::load(store, &RequestId(named.0))?;
     Ok(request.is_some_and(|row| request_holds(&row, now)))
@@ -175,7 +175,7 @@ pub(crate) fn step_outcome(deleted: u64, more: bool) -> Outcome {
     Outcome::Swept { deleted, more }
 }
 
-/// Scans the active holds and then the open requests for records in a key period whose keys are
+/// Scans the open holds and then the open requests for records in a key period whose keys are
 /// due. The result is logged, unless the log already has the same one.
 pub(crate) fn close(machine: &mut Machine<'_>, kid: KeyId) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;

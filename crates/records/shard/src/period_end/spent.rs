@@ -159,7 +159,7 @@ fn still_openable(
     let mut left = Vec::new();
     for held in closed.into_iter().flat_map(|closed| &closed.holds) {
         let Some(hold) =
-            hold_rows::load(store, held.hold)?.filter(|hold| hold.holds_at(deletion_time))
+            hold_rows::load(store, held.hold)?.filter(|hold| hold.is_in_force(deletion_time))
         else {
             continue;
         };

@@ -84,7 +84,7 @@ pub fn kept_by_holds(
     let mut kept = Vec::new();
     for id in open {
         if let Some(row) = hold_rows::load(store, id)?
-            && row.holds_at(now)
+            && hold_rows::is_open(row.phase_at(now))
         {
             kept.push(KeptScope {
                 id: Digest(id.0),

@@ -1,5 +1,4 @@
-//! Decides whether a record is protected from deletion by an active hold or by a request that has
-//! not ended.
+//! Decides whether a record is protected from deletion by a hold or a request that has not ended.
 //!
 //! A request protects its records without a separate hold (rule R27). Before any deletion, all
 //! requests so far are added to the `HELD` index under their subjects, so their records are
@@ -162,9 +161,10 @@ impl<'a> Guard<'a> {
 
     fn scope(&self, IndexEntry { kind, id }: IndexEntry) -> Result<Vec<ScopeLine>, StoreError> {
         if kind == BY_HOLD {
-            return Ok(hold_rows::load(self.store, HoldId(id))?
-                .filter(|hold| hold.holds_at(self.now))
-                .map_or_else(Vec::new, |hold| hold.order.scope));
+            return Ok(match hold_rows::load(self.store, HoldId(id))? {
+                Some(hold) if hold.protects_at(self.store, self.now)? => hold.order.scope,
+                _ => Vec::new(),
+            });
         }
         if kind == BY_HOME {
             return partitioned::scope(self.store, &id, self.now);

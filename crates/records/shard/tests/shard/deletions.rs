@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_envelope::block::SealedRecord;
-use bailiwick_envelope::hold::HoldAction;
+use bailiwick_envelope::hold::{HoldAction, HoldOrder};
 use bailiwick_envelope::numbers::EndingOutcome;
 use bailiwick_envelope::signers::{Grant, Right, SignerRoster, Signers};
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -24,14 +24,14 @@ use crate::world::*;
 const ORIGIN: &str = "bailiwick.example/FR";
 
 /// Returns a shard whose policy requires records to be kept for 30 days.
-fn governed() -> World {
+pub fn governed() -> World {
     let mut world = World::governed();
     world.adopt();
     world
 }
 
 /// Stores six records of a subject that are `days` days old, and returns them.
-fn store(world: &mut World, number: u8, days: u32) -> Vec<SealedRecord> {
+pub fn store(world: &mut World, number: u8, days: u32) -> Vec<SealedRecord> {
     let minute = world.now.minus(DAY * days).minute();
     let records: Vec<_> = (0..6).map(|_| world.record(number, minute)).collect();
     assert_eq!(send(world, records.clone()), [0u16; 0]);
@@ -69,23 +69,32 @@ pub fn purge(world: &mut World) -> u32 {
     gone
 }
 
-/// Places a hold on all of a subject's records, and returns its end.
-fn hold(world: &mut World, number: u8) -> Timestamp {
+/// Enters a hold on all of a subject's records, to which no reviewer has agreed yet.
+pub fn waiting_hold(world: &mut World, number: u8) -> HoldOrder {
     let mut hold = order(world, number, number);
     hold.scope[0].from = Minute(0);
     place(world, &hold);
+    hold
+}
+
+/// Places a hold on all of a subject's records, and returns its end.
+fn hold(world: &mut World, number: u8) -> Timestamp {
+    let hold = waiting_hold(world, number);
     agree(world, hold.id(), HoldAction::Place, hold.expires_at);
     hold.expires_at
 }
 
-/// A backend does everything that it can do, once with a hold on the account and once without.
+/// A backend does everything that it can do, with a hold on the account, with a waiting one, and
+/// without any.
 #[test]
 fn a_backend_cannot_tell_whether_a_deleted_account_is_held() {
-    let observe = |is_held: bool| {
+    let observe = |is_held: bool, is_agreed: bool| {
         let mut world = governed();
         let records = store(&mut world, 1, 40);
-        if is_held {
+        if is_agreed {
             hold(&mut world, 1);
+        } else if is_held {
+            waiting_hold(&mut world, 1);
         }
 
         let first = delete(&mut world, 1);
@@ -104,8 +113,9 @@ fn a_backend_cannot_tell_whether_a_deleted_account_is_held() {
         (first, replayed, reused, ended, delete(&mut world, 1))
     };
 
-    let seen = observe(false);
-    assert_eq!(observe(true), seen);
+    let seen = observe(false, false);
+    assert_eq!(observe(true, true), seen);
+    assert_eq!(observe(true, false), seen);
     let kept_until = Some(START.minute().end().plus(DAY * 30));
     assert_eq!(seen.0, Outcome::AccountDeleted { kept_until });
     assert_eq!(seen.3, [EndingOutcome::NoNumber]);

@@ -16,7 +16,9 @@ use bailiwick_types::limits::LIVE_CERTIFICATES;
 use bailiwick_types::store::{MemoryStore, ReadStore, Table, WriteStore};
 use bailiwick_types::{HoldId, KeyId, Role, Slot, Timestamp, codec};
 
+use crate::compat::version_before;
 use crate::cost::CountingStore;
+use crate::deletions::waiting_hold;
 use crate::holds::{agree, order, place, stands};
 use crate::partitions::{COUNT, subject_in};
 use crate::replay::run;
@@ -516,18 +518,6 @@ fn a_late_request_gets_what_capsules_open() {
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
 
-    // Two more holds cover only the old records. One is entered now, and the other after the keys
-    // are destroyed.
-    let [early_hold, late_hold] = [2, 3].map(|salt| {
-        let mut other = hold.clone();
-        other.salt = [salt; 32];
-        other.scope[0].to = bailiwick_types::Minute(due.1.minute().0 - 1);
-        other
-    });
-    let until = early_hold.expires_at;
-    let received = stands(Phase::Received, until);
-    assert_eq!(place(&mut world, &early_hold), received);
-
     settle(&mut world);
     let held = closings(&world).remove(0).holds[0];
     for role in Role::ALL {
@@ -553,14 +543,74 @@ fn a_late_request_gets_what_capsules_open() {
     assert_eq!(found(&mut world, 2, 2), 12);
     let now = world.now;
 
-    // Without the keys, approvers can no longer make capsules for these two holds.
+    // Without the keys, approvers can no longer make capsules for another hold.
     let gone = stands(Phase::NotAvailable, now);
+    let late_hold = hold_on_due_records(&world, due.1);
     assert_eq!(place(&mut world, &late_hold), gone);
 
-    let agreed = agree(&mut world, early_hold.id(), HoldAction::Place, until);
-    assert_eq!(agreed, gone);
     agree(&mut world, hold.id(), HoldAction::Release, now);
     assert_eq!(found(&mut world, 2, 3), 6);
+}
+
+/// Builds a hold on subject 2 that covers only the records from before `erase_by`.
+fn hold_on_due_records(world: &World, erase_by: Timestamp) -> HoldOrder {
+    let mut hold = order(world, 2, 3);
+    hold.scope[0].from = bailiwick_types::Minute(0);
+    hold.scope[0].to = bailiwick_types::Minute(erase_by.minute().0 - 1);
+    hold
+}
+
+#[test]
+fn a_hold_whose_keys_went_while_it_waited_for_the_upgrade_is_not_available() {
+    let (mut world, due) = due_and_new(&[2]);
+    world.adopt_version(version_before(Feature::WaitingHolds));
+    world.by("vault-1", CommandBody::OpenReportPeriod);
+    let hold = hold_on_due_records(&world, due.1);
+    let until = hold.expires_at;
+    assert_eq!(place(&mut world, &hold), stands(Phase::Received, until));
+
+    settle(&mut world);
+    for number in 1..=3 {
+        erase(&mut world, due, Role::Workflow, number);
+    }
+
+    world.adopt();
+    let agreed = agree(&mut world, hold.id(), HoldAction::Place, until);
+    assert_eq!(agreed, stands(Phase::NotAvailable, world.now));
+}
+
+/// Approvers make no capsules for a hold until reviewers have agreed, so it needs the keys.
+#[test]
+fn a_waiting_hold_keeps_a_periods_keys() {
+    let (mut world, due) = due_and_new(&[2]);
+    world.adopt();
+    settle(&mut world);
+    let hold = waiting_hold(&mut world, 2);
+    settle(&mut world);
+
+    let key = identity(Role::Workflow, slot(1));
+    let said = intent(due.0, due.1, Role::Workflow, 1, &key);
+    let needed = refused(world.by("member", said));
+    assert_eq!(needed, ErasureRejection::Held(hold.id()));
+
+    let mut cancelled = world.clone();
+    cancelled.by("intake-1", CommandBody::CancelHold { hold: hold.id() });
+    settle(&mut cancelled);
+    erase(&mut cancelled, due, Role::Workflow, 1);
+
+    agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+    settle(&mut world);
+    let closed = closings(&world).into_iter().rfind(|list| list.kid == due.0);
+    let held = closed.unwrap().holds[0];
+    for role in Role::ALL {
+        for number in [1, 2] {
+            world.by("member", keep(due.0, &held, role, number));
+        }
+    }
+    for number in 1..=3 {
+        erase(&mut world, due, Role::Workflow, number);
+    }
+    assert_eq!(found(&mut world, 2, 1), 12);
 }
 
 /// The last request that kept a period's keys has ended, but the leader has not closed the period

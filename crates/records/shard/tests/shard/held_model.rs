@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::certificate::MemberSignature;
+use bailiwick_envelope::change::PreservationPhase as Phase;
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldStatement};
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -55,6 +56,8 @@ struct HeldRecords {
     /// The number of lying slots in the workflow and the legal-review committee, from slot 1 on.
     liars: [u8; 2],
     hold: HoldId,
+    /// Whether the hold still waits for its reviewers, so that intake can cancel it.
+    is_waiting: bool,
     period: KeyId,
     /// Whether some run has deleted the records with authority, to show that runs get so far.
     has_deleted: bool,
@@ -226,7 +229,12 @@ impl Model for HeldRecords {
                 .iter()
                 .any(|step| matches!(step, Step::Release(signer, _) if *signer == role))
         };
-        if deleted > 0 && !Role::ALL.into_iter().all(has_signed) {
+        let has_ended = if self.is_waiting {
+            next.prepared.contains(&Step::CancelHold)
+        } else {
+            Role::ALL.into_iter().all(has_signed)
+        };
+        if deleted > 0 && !has_ended {
             return Err(deleted);
         }
 
@@ -236,7 +244,11 @@ impl Model for HeldRecords {
 }
 
 /// Searches all runs, and returns whether one deletes the records with authority.
-fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexample<Step, usize>> {
+fn search(
+    version: CommandVersion,
+    phase: Phase,
+    liars: [u8; 2],
+) -> Result<bool, Counterexample<Step, usize>> {
     let mut world = World::blank();
     world.genesis();
     world.by("operator", CommandBody::StatePolicy(policy(1, 30)));
@@ -247,7 +259,10 @@ fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexampl
     write(&mut world, &[1], 1);
     let hold = order(&world, 1, 1);
     place(&mut world, &hold);
-    agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+    let is_waiting = phase == Phase::Received;
+    if !is_waiting {
+        agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+    }
     world.now = START.plus(DAY * 35);
     world.catch_up();
     world.history.clear();
@@ -255,6 +270,7 @@ fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexampl
     let mut model = HeldRecords {
         liars,
         hold: hold.id(),
+        is_waiting,
         period,
         has_deleted: false,
     };
@@ -264,20 +280,35 @@ fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexampl
 
 #[test]
 fn no_run_deletes_a_held_record_without_a_reviewer_of_each_committee() {
-    let has_deleted = |liars| search(CommandVersion::NEWEST, liars).unwrap();
+    let has_deleted = |liars| search(CommandVersion::NEWEST, Phase::Active, liars).unwrap();
     assert!(!has_deleted([3, 0]), "one whole committee deletes nothing");
     assert!(has_deleted([3, 1]), "a reviewer of each ends a hold");
 }
 
 #[test]
 fn a_quorum_of_liars_in_both_committees_can_invent_reviewers() {
-    let run = search(CommandVersion::NEWEST, [2, 2]).unwrap_err();
+    let run = search(CommandVersion::NEWEST, Phase::Active, [2, 2]).unwrap_err();
     assert!(run.steps.contains(&Step::Certify), "{run:?}");
 }
 
 /// Without `CommitteeSuccession`, a shard accepts a key certificate of any members.
 #[test]
 fn planted_acceptance_of_the_leaders_own_certificate_is_found() {
-    let run = search(version_before(Feature::CommitteeSuccession), [0, 0]).unwrap_err();
+    let version = version_before(Feature::CommitteeSuccession);
+    let run = search(version, Phase::Active, [0, 0]).unwrap_err();
     assert_eq!(run.steps[0], Step::Certify, "{run:?}");
+}
+
+#[test]
+fn no_run_deletes_the_record_of_a_waiting_hold_before_that_is_cancelled() {
+    let has_deleted = search(CommandVersion::NEWEST, Phase::Received, [0, 0]).unwrap();
+    assert!(has_deleted, "a cancelled hold keeps nothing");
+}
+
+/// Without `WaitingHolds`, a hold protects nothing until reviewers have agreed.
+#[test]
+fn planted_deletion_during_a_waiting_hold_is_found() {
+    let version = version_before(Feature::WaitingHolds);
+    let run = search(version, Phase::Received, [0, 0]).unwrap_err();
+    assert!(!run.steps.contains(&Step::CancelHold), "{run:?}");
 }

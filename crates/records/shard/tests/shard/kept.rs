@@ -151,7 +151,7 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
     assert_eq!(leaf.content.kind().as_str(), "subject-erasure");
 }
 
-/// The home group's leader can list the scopes of all active holds and open requests, page by page.
+/// The home group's leader can list the scopes of all open holds and requests, page by page.
 #[test]
 fn a_home_group_names_everything_that_keeps_records() {
     let mut world = World::governed();
@@ -181,8 +181,11 @@ fn a_home_group_names_everything_that_keeps_records() {
         }
     }
 
-    assert_eq!(named.len(), 1, "nobody agreed to the other one");
-    assert_eq!((named[0].id.0, &named[0].scope), (held.id().0, &held.scope));
+    let named = Vec::from_iter(named.into_iter().map(|kept| (kept.id.0, kept.scope)));
+    let mut expected = [held, waiting].map(|hold| (hold.id().0, hold.scope));
+    expected.sort();
+    assert_eq!(named, expected);
+
     let mut after = 0;
     let mut named = Vec::new();
     loop {

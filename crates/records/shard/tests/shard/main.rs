@@ -82,5 +82,6 @@ mod tally;
 mod thefts;
 mod totals;
 mod unconfirmed;
+mod waiting_holds;
 mod world;
 mod writing;

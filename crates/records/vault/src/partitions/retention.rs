@@ -4,6 +4,7 @@
 //! partition checks with that leader that it has missed no hold.
 
 use std::sync::MutexGuard;
+use std::time::Duration;
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
@@ -11,12 +12,14 @@ use bailiwick_api::hold::HoldView;
 use bailiwick_api::partition::{CheckNotified, Mirror, MirrorHome, Mirrored};
 use bailiwick_client::calls;
 use bailiwick_daemon::clock;
+use bailiwick_envelope::change::PreservationPhase;
 use bailiwick_envelope::layout::Layout;
 use bailiwick_envelope::partition::{KeptScope, PARTITIONS};
 use bailiwick_shard::query;
 use bailiwick_storage::StoreView;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{Digest, Identity, KeyId, ShardId, Timestamp};
+use tokio::time::timeout;
 
 use super::keep_lists::KeepLists;
 use super::mirror::mirror_command;
@@ -25,6 +28,9 @@ use crate::{Vault, lock};
 /// The number of holds or requests in one message to a partition. The scope of each has at most 256
 /// entries of 40 bytes.
 const PAGE: usize = 64;
+/// How long the partitions get to learn of a hold that waits for its reviewers. This is shorter
+/// than a caller's attempt, so that a silent partition keeps nobody from entering a hold.
+const WAITING_HOLD_DEADLINE: Duration = Duration::from_secs(2);
 
 /// A page of the scopes that holds or requests protect, with the position of the next page.
 type KeptPage<Place> = Result<(Vec<KeptScope>, Option<Place>), StoreError>;
@@ -116,7 +122,7 @@ impl Vault {
             let shard = ShardId { partition, ..home };
             let what = Mirror::Delete { leaves, policy };
 
-            // A hold that the partition has not heard of may have been approved in the meantime.
+            // A hold that the partition has not heard of may have been entered in the meantime.
             let is_whole = waiting.contains(&partition) && !self.keep_lists().has_missed(shard);
             let was_notified = is_whole && self.try_notify(shard, what).await;
             self.keep_lists().end(shard, policy, was_notified);
@@ -253,8 +259,9 @@ impl Vault {
         sent.map(drop)
     }
 
-    /// Runs `decide`, which proposes a decision on a hold. If the hold is then active, returns only
-    /// once every partition protects its records.
+    /// Runs `decide`, which proposes a new hold or a decision on one, and tells the partitions. If
+    /// the hold is then in force, returns only once all of them protect its records. A partition
+    /// that has missed a waiting hold deletes nothing until it has the next full list.
     pub(crate) async fn decide_in_partitions(
         &self,
         home: ShardId,
@@ -280,7 +287,7 @@ impl Vault {
         }
 
         let hold = match decided {
-            Ok(hold) if hold.phase.holds() => hold,
+            Ok(hold) if hold.phase.holds() || hold.phase == PreservationPhase::Received => hold,
             unheld @ (Ok(_) | Err(Refusal::Rejected { .. })) => {
                 let mut all = std::mem::take(&mut pending.unreached);
                 if let Ok(hold) = &unheld {
@@ -292,20 +299,25 @@ impl Vault {
             Err(refusal) => return Err(refusal),
         };
 
-        let kept = KeptScope {
+        let kept = [KeptScope {
             id: Digest(hold.id.0),
             scope: hold.order.scope.clone(),
-        };
+        }];
         let mut reached = pending.unreached.clone();
-        self.keep_in_partitions(home, layout, &[kept], &mut reached)
-            .await;
-        self.prove_hold(home, layout, hold.id, &mut reached).await?;
+        let keep = self.keep_in_partitions(home, layout, &kept, &mut reached);
+        if hold.phase.holds() {
+            keep.await;
+            self.prove_hold(home, layout, hold.id, &mut reached).await?;
+        } else {
+            // After a timeout, `reached` has the partitions that have answered so far.
+            let _ = timeout(WAITING_HOLD_DEADLINE, keep).await;
+        }
 
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));
 
-        if !pending.unreached.is_empty() {
+        if hold.phase.holds() && !pending.unreached.is_empty() {
             tracing::warn!(%home, hold = %hold.id, "a hold has not reached every partition yet");
             // The hold is in force. It reaches the remaining partitions when the call is repeated,
             // or with this leader's next list of records to keep.

@@ -29,7 +29,10 @@ impl Vault {
         let (hold, body) = match message.step {
             HoldStep::Place { order, origin } => {
                 let hold = order.id();
-                (hold, CommandBody::Enter(Entry::Hold { order, origin }))
+                let body = CommandBody::Enter(Entry::Hold { order, origin });
+                return self
+                    .propose_with_partitions(call, message.shard, hold, body)
+                    .await;
             }
             HoldStep::Link { hold, request } => (hold, CommandBody::LinkHold { hold, request }),
             HoldStep::Cancel { hold } => (hold, CommandBody::CancelHold { hold }),
@@ -48,7 +51,7 @@ impl Vault {
         let peer = &self.decision_author(call.peer, message.shard, key).await?;
         let body = CommandBody::DecideHold { decision };
         let call = &CallContext { peer, ..*call };
-        self.propose_hold_decision(call, message.shard, decision.statement.hold, body)
+        self.propose_with_partitions(call, message.shard, decision.statement.hold, body)
             .await
     }
 
@@ -61,11 +64,12 @@ impl Vault {
         self.check_enrolled(call.peer, message.shard).await?;
         let hold = message.decision.statement.hold;
         let body = CommandBody::DecideHoldByPasskey(Box::new(message.decision));
-        self.propose_hold_decision(call, message.shard, hold, body)
+        self.propose_with_partitions(call, message.shard, hold, body)
             .await
     }
 
-    async fn propose_hold_decision(
+    /// Proposes a command that changes which records the other partitions must keep.
+    async fn propose_with_partitions(
         &self,
         call: &CallContext<'_>,
         shard: ShardId,
