@@ -246,7 +246,7 @@ impl Run {
         })?;
 
         service.begin(&backend)?;
-        preservation::preserve(&cluster, &mut story, &mut tally)?;
+        let waiting_hold = preservation::preserve(&cluster, &mut story, &mut tally)?;
         if self.adds_country {
             settings::add_later_country(&cluster, &mut story)?;
         }
@@ -289,6 +289,11 @@ impl Run {
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
         check_cluster(&cluster, Stage::Late)?;
+
+        // This hold's account was deleted three hours ago.
+        if let Some(hold) = waiting_hold {
+            preservation::agree(&cluster, &hold)?;
+        }
 
         self.wait_for_theft(&mut backend, has_backlog)?;
         for mut mistake in mistakes {

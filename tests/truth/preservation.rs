@@ -8,8 +8,14 @@ use crate::cluster::Cluster;
 use crate::generator::Story;
 use crate::tally::{Class, Tally};
 
-/// Places a hold in DE on each of the story's preserved accounts.
-pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) -> Result<()> {
+/// Places a hold in DE on each of the story's preserved accounts. Returns the id of the police's
+/// hold, which still waits for its reviewer.
+pub(crate) fn preserve(
+    cluster: &Cluster,
+    story: &mut Story,
+    tally: &mut Tally,
+) -> Result<Option<String>> {
+    let mut waiting = None;
     for (position, index) in story.preserved.iter().enumerate() {
         let account = &mut story.world.accounts[*index];
         let written = account.in_other_case();
@@ -21,8 +27,11 @@ pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) 
         };
 
         if let Some(hold) = hold {
-            let command = format!("hold agree {hold} --jurisdiction DE --yes");
-            cluster.run("anna", &command)?.checked()?;
+            if position == 0 {
+                waiting = Some(hold);
+            } else {
+                agree(cluster, &hold)?;
+            }
             account.is_held = true;
             account
                 .history
@@ -30,6 +39,13 @@ pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) 
         }
     }
 
+    Ok(waiting)
+}
+
+/// Has a reviewer agree to a hold.
+pub(crate) fn agree(cluster: &Cluster, hold: &str) -> Result<()> {
+    let command = format!("hold agree {hold} --jurisdiction DE --yes");
+    cluster.run("anna", &command)?.checked()?;
     Ok(())
 }
 
