@@ -160,12 +160,17 @@ impl Comparison {
     }
 
     /// Locks the digests collected from the group's replicas. Discards them first if a snapshot has
-    /// replaced this replica's data, which shows in a higher `generation` counter.
-    fn lock_digests(&self, generation: u64) -> MutexGuard<'_, State> {
+    /// replaced this replica's data, which shows in a higher `generation` counter. The digest of
+    /// the whole content stays if its entry is `start` or later, because it covers the new data.
+    fn lock_digests(&self, generation: u64, start: u64) -> MutexGuard<'_, State> {
         let mut state = self.state();
         if state.generation < generation {
-            *state = State::default();
+            let mut old = std::mem::take(&mut *state);
             state.generation = generation;
+            if old.content.is_some_and(|content| content.index >= start) {
+                state.content = old.content;
+                state.digesting = old.digesting.take();
+            }
         }
         state
     }
@@ -400,6 +405,14 @@ impl State {
 }
 
 impl HostedGroup {
+    /// Locks the digests that belong to this replica's present data.
+    fn lock_digests(&self) -> MutexGuard<'_, State> {
+        let checks = self.machine.checks();
+        let generation = checks.generation();
+        self.comparison
+            .lock_digests(generation, checks.generation_start())
+    }
+
     /// Returns the group's voters and all its members, according to this node's Raft log.
     pub(crate) fn voters_and_members(&self) -> (Vec<NodeId>, Vec<NodeId>) {
         let members = self.status().members;
@@ -426,8 +439,7 @@ impl HostedGroup {
     /// Returns the nodes that have reported the digest of this replica's whole content since its
     /// last snapshot. Each comes with whether its own content has been confirmed.
     pub(crate) fn replicas_with_same_content(&self) -> Vec<(NodeId, bool)> {
-        let generation = self.machine.checks().generation();
-        let state = self.comparison.lock_digests(generation);
+        let state = self.lock_digests();
         let own = state.content.filter(|content| content.digest.is_some());
         state
             .others
@@ -447,7 +459,7 @@ impl HostedGroup {
         let checks = self.machine.checks();
         let generation = checks.generation();
         let before = checks.agreement();
-        let after = self.comparison.lock_digests(generation).evidence.last(own);
+        let after = self.lock_digests().evidence.last(own);
 
         let machine = self.machine.clone();
         let mine = match machine.applied_index() > after {
@@ -519,10 +531,7 @@ impl HostedGroup {
             group.comparison.state().content = digest.map(|digest| Content { index, digest });
         };
 
-        // Record now how often a snapshot has replaced the replica's data. Otherwise the first
-        // comparison after a snapshot would reset the state and lose this digest.
-        let generation = self.machine.checks().generation();
-        let mut state = self.comparison.lock_digests(generation);
+        let mut state = self.lock_digests();
         if let Some(digesting) = state.digesting.take() {
             digesting.abort();
         }
@@ -723,6 +732,25 @@ mod tests {
 
         let agreement = Agreement::Differs { index: 75 };
         assert_eq!(judge(ReplicaReport { agreement, ..same }, 70), Pending);
+    }
+
+    /// A snapshot can arrive between the leader's request for a digest and the digest's entry.
+    #[tokio::test]
+    async fn a_snapshot_discards_only_a_digest_of_the_data_that_it_has_replaced() {
+        let comparison = Comparison::default();
+        let work = tokio::spawn(std::future::pending::<()>());
+        {
+            let mut state = comparison.state();
+            state.content = content(70, None);
+            state.digesting = Some(work.abort_handle());
+        }
+
+        assert_eq!(comparison.lock_digests(1, 70).content, content(70, None));
+        tokio::task::yield_now().await;
+        assert!(!work.is_finished());
+
+        assert_eq!(comparison.lock_digests(2, 71).content, None);
+        assert!(work.await.is_err_and(|error| error.is_cancelled()));
     }
 
     #[test]

@@ -155,8 +155,14 @@ impl Host {
         // elected, and a busy leader may briefly lose its leadership.
         let patience = 4 * self.timings().election_max;
         let mut sent = Instant::now();
-        while group.machine.checks().generation() == generation {
-            if let Some(above) = rebuilding.above().await {
+        let is_replaced = || group.machine.checks().generation() != generation;
+        while !is_replaced() {
+            // Once the snapshot has arrived, the log ends with it. A request for a later one would
+            // replace the content again after the rebuild has returned.
+            if let Some(above) = rebuilding.above().await
+                && !group.machine.is_loading()
+                && !is_replaced()
+            {
                 match self.ask_for_content(group, above, source).await {
                     Ok(()) => sent = Instant::now(),
                     Err(reason) if sent.elapsed() > patience => {

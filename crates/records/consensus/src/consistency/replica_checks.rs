@@ -49,6 +49,8 @@ pub(crate) struct Checks {
     agreement: Mutex<Agreement>,
     /// The number of times that a snapshot has replaced the replica's data.
     generation: AtomicU64,
+    /// The index of the first entry after the latest snapshot or the latest skipped entry.
+    generation_start: AtomicU64,
     entries: Mutex<EntryHandling>,
     wanted: Mutex<Option<ViewRequest>>,
     /// The Raft log index at which a view of the store has been requested. It is kept in an atomic
@@ -84,6 +86,7 @@ impl Checks {
             running: Mutex::new(running),
             agreement: Mutex::new(agreement.unwrap_or_default()),
             generation: AtomicU64::new(0),
+            generation_start: AtomicU64::new(next),
             entries: Mutex::default(),
             wanted: Mutex::default(),
             stop: AtomicU64::new(NO_STOP_INDEX),
@@ -118,9 +121,16 @@ impl Checks {
         *lock(&self.entries) = entries;
     }
 
-    /// Notes that the replica has applied the entries that it had skipped.
-    pub(crate) fn begin_generation(&self) {
+    /// Notes that the replica's content before entry `next` has come from a snapshot, or from
+    /// entries that it had skipped.
+    pub(crate) fn begin_generation(&self, next: u64) {
+        self.generation_start.store(next, Ordering::Release);
         self.generation.fetch_add(1, Ordering::AcqRel);
+    }
+
+    /// Returns the index of the first entry that is applied in the present generation.
+    pub(crate) fn generation_start(&self) -> u64 {
+        self.generation_start.load(Ordering::Acquire)
     }
 
     /// Returns a counter that increases whenever a snapshot replaces the replica's content, or a
@@ -265,7 +275,7 @@ impl GroupMachine {
         let checks = self.checks();
         checks.set_running(running);
         *lock(&checks.agreement) = Agreement::Agrees;
-        checks.generation.fetch_add(1, Ordering::AcqRel);
+        checks.begin_generation(next);
         Ok(())
     }
 }

@@ -621,7 +621,7 @@ impl GroupMachine {
             if next >= end {
                 if may_resume && self.0.store.damaged_tables().is_empty() {
                     // Proposals that were skipped must see this before they see a sound store.
-                    self.0.checks.begin_generation();
+                    self.0.checks.begin_generation(next);
                     self.set_applied(stored);
                     self.0.store.clear_damage();
                 }
