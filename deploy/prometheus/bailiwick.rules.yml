@@ -56,15 +56,15 @@ groups:
           runbook_url: docs/runbooks.md#alert-BailiwickServiceDown
       - alert: BailiwickHealthUnknown
         # There is no target at all, a job has lost its last target, or a jurisdiction's health is not exported.
-        # A job or a jurisdiction that has vanished is forgotten after an hour. Leaders before 1.6.0 export no health.
-        expr: absent(up{job=~"bailiwick.*"}) or (count by (job) (max_over_time(up{job=~"bailiwick.*"}[1h])) unless count by (job) (up)) or (count by (jurisdiction) (bailiwick_jurisdiction_frozen or max_over_time(bailiwick_jurisdiction_stores_records[1h])) unless count by (jurisdiction) (bailiwick_jurisdiction_stores_records) unless count by (jurisdiction) (bailiwick_group_leading{partition="0"} == 1 and on (instance) bailiwick_build_info{version=~"(0|1[.][0-5])[.].*"}))
+        # A job or a jurisdiction that has vanished is forgotten after an hour.
+        expr: absent(up{job=~"bailiwick.*"}) or (count by (job) (max_over_time(up{job=~"bailiwick.*"}[1h])) unless count by (job) (up)) or (count by (jurisdiction) (bailiwick_jurisdiction_frozen or max_over_time(bailiwick_jurisdiction_stores_records[1h])) unless count by (jurisdiction) (bailiwick_jurisdiction_stores_records))
         for: 5m
         labels: {severity: page}
         annotations:
           summary: "{{ if $labels.jurisdiction }}no leader reports the health of {{ $labels.jurisdiction }}{{ else }}Prometheus has no target of {{ or $labels.job `Bailiwick` }}{{ end }}, so other alerts cannot fire"
           runbook_url: docs/runbooks.md#alert-BailiwickHealthUnknown
       - alert: BailiwickDegraded
-        # The services' own series also cover witnesses, a vault's readiness, and leaders before 1.6.0.
+        # The services' own series also cover witnesses, and a vault's readiness.
         expr: max by (jurisdiction, role, member, state) (bailiwick_member_state{state=~"down|not-ready|wrong-clock|degraded"}) or label_replace(bailiwick_ready == 0, "state", "not-ready", "", "") or label_replace(bailiwick_degraded == 1, "state", "degraded", "", "")
         for: 5m
         labels: {severity: ticket}

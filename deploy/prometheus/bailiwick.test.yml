@@ -108,23 +108,6 @@ tests:
       - alertname: BailiwickHealthUnknown
         eval_time: 75m
         exp_alerts: []
-  - name: HealthUnknown is quiet while a vault of 1.5.0 leads, also after a newer one
-    interval: 1m
-    input_series:
-      - series: 'up{instance="a",job="bailiwick-vault"}'
-        values: '1x30'
-      - series: 'bailiwick_group_leading{instance="a",jurisdiction="FR",partition="0"}'
-        values: '1x30'
-      - series: 'bailiwick_build_info{instance="a",version="1.5.0"}'
-        values: '1x30'
-      - series: 'bailiwick_jurisdiction_frozen{instance="a",jurisdiction="FR"}'
-        values: '0x30'
-      - series: 'bailiwick_jurisdiction_stores_records{instance="b",jurisdiction="FR"}'
-        values: '1x5 stale'
-    alert_rule_test:
-      - alertname: BailiwickHealthUnknown
-        eval_time: 20m
-        exp_alerts: []
   - name: HealthUnknown is quiet after an election, and when one of two edges is removed
     interval: 1m
     input_series:
