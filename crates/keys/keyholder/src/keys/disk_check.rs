@@ -260,7 +260,11 @@ impl Disk<'_> {
         if let Some((_, closed)) = self.lifecycle.closing(kid) {
             let mut needing = closed.holds.iter().filter(|held| {
                 let is_request = self.lifecycle.hold(held.hold).is_none();
-                is_request || self.lifecycle.is_hold_active(held.hold, self.log_time)
+
+                // A hold that waits for its reviewers has no end yet, and no capsules.
+                let may_wait = self.lifecycle.hold_ends_at(held.hold).is_none()
+                    && !self.lifecycle.keeps_capsules(kid, held);
+                is_request || may_wait || self.lifecycle.is_hold_active(held.hold, self.log_time)
             });
             if closed.others == 0 && needing.clone().all(|held| self.has_capsules(kid, held)) {
                 return Holding::Held;
