@@ -24,6 +24,7 @@ const OPEN: &[u8] = b"open";
 const CLOSED: &[u8] = b"closed";
 const DECLARED: &[u8] = b"declared";
 const WAITING: &[u8] = b"waiting";
+const OVERRULED: &[u8] = b"overruled";
 /// The number of closed losses that are listed separately. Beyond it, the two oldest become one
 /// that covers both.
 const SEPARATE_LOSSES: usize = 64;
@@ -91,7 +92,7 @@ pub(crate) fn declare(
     let declaration = LossDeclaration::new(since, machine.by.clone(), now);
     machine.log(declaration.leaf())?;
     if has_own_steps {
-        if is_seconded {
+        if is_seconded || (is_longer && !waiting.is_empty() && overrule(machine, &declaration)?) {
             waiting.clear();
         } else if since != state.since() {
             waiting.push(declaration.clone());
@@ -106,6 +107,21 @@ pub(crate) fn declare(
 
     write(machine.store, LOSSES, DECLARED, &state)?;
     Ok(Outcome::Accepted)
+}
+
+/// Returns whether a longer loss cancels the steps of other operators, who have not seen it. Each
+/// operator can cause that once in the time for which a step waits, and so cannot keep doing it.
+fn overrule(machine: &mut Machine<'_>, longer: &LossDeclaration) -> Result<bool, StoreError> {
+    let mut recent: Vec<LossDeclaration> =
+        read(machine.reader(), LOSSES, OVERRULED)?.unwrap_or_default();
+    recent.retain(|earlier| longer.at < earlier.at.plus(CONFIRM_WITHIN));
+    if recent.iter().any(|earlier| earlier.by == longer.by) {
+        return Ok(false);
+    }
+
+    recent.push(longer.clone());
+    write(machine.store, LOSSES, OVERRULED, &recent)?;
+    Ok(true)
 }
 
 /// Returns whether the group itself may have lost writes that came after `time`.

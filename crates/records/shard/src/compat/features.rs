@@ -359,8 +359,8 @@ features! {
     OrderEndings = 23,
     /// A record without a content tag repeats a stored one only if their ranks do not differ.
     RankedDuplicates = 23,
-    /// Only its own operator can cancel the first step of shortening or withdrawing a declared
-    /// loss.
+    /// Another operator cancels the first step of shortening or withdrawing a declared loss only
+    /// with a longer loss, and only once.
     OwnLossSteps = 23,
     /// A signature for the undoing of a retraction is dated, and lapses.
     DatedUndoings = 23,

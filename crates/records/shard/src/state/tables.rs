@@ -135,7 +135,7 @@
 //!                              (empty)                                      since when all count, Timestamp
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //!                              "declared"                                   DeclaredLoss
-//!                              "waiting"                                    a list of LossDeclaration
+//!                              "waiting" or "overruled"                     a list of LossDeclaration
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
 //!                              (empty)                                      QueueRow

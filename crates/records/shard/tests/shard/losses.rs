@@ -161,7 +161,7 @@ fn repeating_the_time_in_effect_cancels_a_waiting_shortening_or_withdrawal() {
 
 /// The third operator also makes more declarations than a group keeps.
 #[test]
-fn a_third_operator_cannot_cancel_a_correction() {
+fn a_third_operator_cannot_keep_cancelling_a_correction() {
     let start = |day: u64| Some(Timestamp::from_seconds(day * 86_400));
     let since = |world: &World| query::declared_loss(&world.store).unwrap().since();
     let corrected = |version| {
@@ -175,7 +175,15 @@ fn a_third_operator_cannot_cancel_a_correction() {
         declare(&mut world, "olga", None);
         declare(&mut world, "otto", start(100));
         declare(&mut world, "otto", start(200));
-        for day in (30..100).rev() {
+
+        // Olga has not seen this longer loss, so her step does not withdraw it.
+        declare(&mut world, "otto", start(99));
+        let mut unseen = world.clone();
+        declare(&mut unseen, "omar", None);
+        assert_eq!(since(&unseen), start(99));
+
+        declare(&mut world, "olga", None);
+        for day in (30..99).rev() {
             declare(&mut world, "otto", start(day));
         }
         assert_eq!(since(&world), start(30));
