@@ -1,6 +1,7 @@
 //! Finds the requests that share an authority and a file number, without telling that number to a
 //! jurisdiction that may not have it.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary};
@@ -165,9 +166,13 @@ pub(crate) fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
             return false;
         };
 
-        // The approvers have checked a revocation from before this request's entry.
+        // An ending is lifted by two people's revocation from before this request's entry.
+        let mut revokers = BTreeSet::new();
         let mut in_force = theirs.statements.iter().rev().take_while(|statement| {
-            statement.what != Stated::Reinstated || view.logged_at < statement.at
+            if statement.what == Stated::Reinstated && statement.at <= view.logged_at {
+                revokers.insert(&statement.by);
+            }
+            revokers.len() < 2
         });
 
         // An objection concerns one state, and a narrower request may follow it.

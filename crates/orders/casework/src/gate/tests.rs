@@ -216,11 +216,18 @@ fn no_denial_is_written_once_its_order_has_ended() {
         );
         assert_eq!(said(&facts(&views)), [Outcome::Open]);
 
-        // The approvers have judged a request that was entered after a revocation.
-        for (revoked_at, has_ended) in [(None, true), (Some(after), true), (Some(before), false)] {
+        // Only two people's revocation from before the entry lifts another part's ending.
+        for (revokers, at, has_ended) in [
+            (&[][..], before, true),
+            (&["dora", "dora"], before, true),
+            (&["dora", "anna"], after, true),
+            (&["dora", "anna"], before, false),
+        ] {
             let mut other = with_ending(part("FR", Withdrawn), &what, before);
-            if let Some(at) = revoked_at {
-                other = with_ending(other, &Stated::Reinstated, at);
+            for by in revokers {
+                let by = by.parse().unwrap();
+                let statement = CaseStatement::unsigned(other.id, Stated::Reinstated, by, at);
+                other.case.as_mut().unwrap().statements.push(statement);
             }
             let obstacle = letter_about(&facts(&[other, denied.clone()]), &denied).err();
             assert_eq!(obstacle == Some(Obstacle::Ended), has_ended);

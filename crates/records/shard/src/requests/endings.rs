@@ -2,6 +2,8 @@
 //! stops the order's requests at once. The approvers refuse later ones, and decide for themselves
 //! whether a revocation counts (rule R20).
 
+use std::time::Duration;
+
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::lifecycle::Event;
@@ -15,12 +17,14 @@ use crate::cases::request_rows::order_digest;
 use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
-use crate::rejection::CaseRejection;
+use crate::rejection::{CaseRejection, Rejection};
 use crate::state::rows::{RequestRow, array};
 use crate::state::tables::ORDERS;
 
 /// How often one person can state about one request that its order stands.
 const REVOCATIONS_PER_PERSON: usize = 16;
+/// How far a revocation's time may be from the log's.
+const CLOCK_SLACK: Duration = Duration::from_mins(5);
 
 /// Returns whether a statement ends an order, but finds its request in a state that it does not
 /// change by itself.
@@ -124,6 +128,11 @@ pub(super) fn record_revocation(
     }
     if let Some(known) = statements().find(|known| statement.repeats(&known.statement)) {
         return Ok(case_outcome(known.leaf_index, row));
+    }
+
+    // Letters and desks compare this time with that of other events.
+    if statement.at.0.abs_diff(machine.stamp.0) > CLOCK_SLACK.as_secs() {
+        return Err(Rejection::Malformed.into());
     }
 
     let earlier = statements()

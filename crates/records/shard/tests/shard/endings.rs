@@ -1,5 +1,7 @@
 //! Tests what a statement that ends an order does to the other requests of its case.
 
+use std::time::Duration;
+
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
@@ -75,6 +77,11 @@ fn a_revocation_needs_an_ending_and_lets_the_order_be_ended_again() {
         matches!(by_stranger, Outcome::Rejected(_)),
         "{by_stranger:?}"
     );
+
+    let statement = Box::new(world.case_statement(id, "intake-2", Stated::Reinstated));
+    world.now = world.now.plus(Duration::from_mins(6));
+    let backdated = world.by("intake-2", CommandBody::StateCase { statement });
+    assert!(matches!(backdated, Outcome::Rejected(_)), "{backdated:?}");
 
     for (by, what, statements) in [
         ("intake-3", Stated::Annulled, 1),
