@@ -131,7 +131,8 @@ pub(super) fn record_revocation(
     }
 
     // Letters and desks compare this time with that of other events.
-    if statement.at.0.abs_diff(machine.stamp.0) > CLOCK_SLACK.as_secs() {
+    let now = machine.stamp;
+    if !(now.minus(CLOCK_SLACK)..=now.plus(CLOCK_SLACK)).contains(&statement.at) {
         return Err(Rejection::Malformed.into());
     }
 

@@ -240,7 +240,7 @@ fn is_revoked(case: &CaseHistory, ending: LeafPlace, trust: &JurisdictionTrust) 
             revocations.iter().any(|other| {
                 other.by != legal.by
                     && other.key != legal.key
-                    && legal.at.0.abs_diff(other.at.0) <= REVOCATION_TIME.as_secs()
+                    && legal.at.max(other.at).since(legal.at.min(other.at)) <= REVOCATION_TIME
             })
         })
 }
