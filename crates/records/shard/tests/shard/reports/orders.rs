@@ -61,6 +61,8 @@ struct Case {
     reference: String,
     category: &'static str,
     is_search: bool,
+    /// Whether the order has several requests, each with a fate of its own.
+    has_parts: bool,
     subjects: Vec<u8>,
     generation: u32,
     window_minutes: u32,
@@ -333,6 +335,24 @@ impl Script {
         });
     }
 
+    /// Stops the case's current request within `minutes`. An ending would stop the order's other
+    /// parts too, so a single part is only recalled.
+    fn stop(&mut self, case: &mut Case, minutes: u32, ending: Stated) {
+        let has_parts = case.has_parts;
+        self.then(case, minutes, move |world, request| {
+            if has_parts {
+                let reason = "entered by mistake".to_owned();
+                let outcome = world.by("intake-1", CommandBody::RecallRequest { request, reason });
+                assert!(
+                    matches!(outcome, Outcome::StateChanged { .. }),
+                    "{outcome:?}"
+                );
+            } else {
+                world.stated(request, "intake-2", ending);
+            }
+        });
+    }
+
     fn note(&mut self, case: &Case, fact: Fact) {
         let OrderTicket {
             forum,
@@ -407,11 +427,15 @@ impl Script {
         let first = case.clone();
         match self.rng.random_range(0..20) {
             0 => self.search_for_nobody(&mut case),
-            1 | 2 => self.search_and_answer(&mut case),
+            1 | 2 => {
+                case.has_parts = true;
+                self.search_and_answer(&mut case);
+            }
             3 | 4 => self.correct(&mut case),
             5 => self.wait_for_signature(&mut case),
             // The order is also entered for other users, as if their records were kept elsewhere.
             6 | 7 => {
+                case.has_parts = true;
                 self.handle(&mut case);
                 case.now = entered_at.plus(self.minutes(60));
                 case.subjects = vec![self.first_user];
@@ -504,6 +528,7 @@ impl Script {
             reference: format!("case {number}"),
             category,
             is_search: false,
+            has_parts: false,
             subjects: [vec![user], vec![user, user + 1], vec![user, NOBODY]][number % 3].clone(),
             generation: 1,
             window_minutes: 30,
@@ -662,9 +687,7 @@ impl Script {
             5 | 6 => self.escalate(case),
             7 => {
                 self.assess(case, Says::Review);
-                self.then(case, 600, |world, id| {
-                    world.stated(id, "intake-2", Stated::Withdrawn);
-                });
+                self.stop(case, 600, Stated::Withdrawn);
                 self.end(case, "withdrawn");
             }
             // The reviewers never decide, so an emergency lacks its validation, or the request
@@ -909,9 +932,7 @@ impl Script {
         if case.is_emergency() && !is_validated {
             self.count(case, "recalled");
         } else if self.one_in(10) {
-            self.then(case, 1440, |world, id| {
-                world.stated(id, "intake-2", Stated::Annulled);
-            });
+            self.stop(case, 1440, Stated::Annulled);
             self.count(case, "recalled");
         }
 
