@@ -10,7 +10,6 @@ use bailiwick_api::cluster::Accepted;
 use bailiwick_api::session::{OpenSession, ReadSession};
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::certificates::read_certificates;
-use bailiwick_client::normalise::ContentTag;
 use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{EDGE, INTAKE, OPERATOR, name};
@@ -127,7 +126,7 @@ impl ActingEdge {
 
 /// Returns the call that stores one block whose records have no tags.
 pub fn untagged(shard: ShardId, block: &SealedBlock) -> AppendBlocks {
-    let contents = ContentTag::NONE.0.repeat(block.records.len());
+    let contents = [0_u8; 4].repeat(block.records.len());
     let block = TaggedBlock::new(block.to_wire().into(), contents.into(), &[], &[]);
     AppendBlocks::new(shard, vec![block])
 }
