@@ -242,7 +242,7 @@ impl Upkeep {
 
     async fn connect(&self) -> anyhow::Result<Backend> {
         let (address, tls) = self.cluster.backend()?;
-        Backend::connect(&address, &tls, false).await
+        Backend::connect(&address, &tls).await
     }
 
     /// Stores a record for each of these accounts. One in six is a phone number.
