@@ -4,10 +4,10 @@ Courts write into the Maildir, clerks use their pages, and reviewers use the com
 """
 
 import datetime
-import functools
 import email
 import email.policy
 import email.utils
+import functools
 import itertools
 import pathlib
 import re
