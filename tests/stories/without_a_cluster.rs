@@ -193,7 +193,7 @@ fn a_master_key_gives_way_to_a_passphrase_and_then_to_a_credential() -> anyhow::
     let configure = |key: &str| {
         folder.write(
             "approver.toml",
-            &format!("wrapping = {{ {key} }}\n{sample}"),
+            &sample.replace("credential = \"wrapping-key\"", key),
         )
     };
     let wrap = "key wrap --data data --from-config approver.toml --yes";

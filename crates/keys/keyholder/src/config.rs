@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use bailiwick_daemon::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
+use bailiwick_daemon::config::{
+    ConfigError, ConsoleSection, LogSection, is_for_production, parse, rebase, refuse,
+    require_revocations,
+};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name, Role, Slot};
@@ -48,7 +51,7 @@ pub struct ApproverConfig {
     /// which accounts a request is about.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
     /// How the private keys are encrypted on disk: a table with one of `passphrase-file`,
-    /// `key-file`, `credential` or `pkcs11`. Without it, only file permissions protect them.
+    /// `key-file`, `credential` or `pkcs11`. Only a development cluster may leave it out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrapping: Option<MasterSource>,
     /// The codes of the jurisdictions that this approver serves.
@@ -86,7 +89,14 @@ impl ApproverConfig {
         config.file = Some(path.to_owned());
         rebase(&base, [&mut config.data, &mut config.identity_key]);
         rebase(&base, [&mut config.trust]);
+        require_revocations(path, &config.trust_domain, &config.tls)?;
         config.tls.rebase(&base);
+
+        if config.wrapping.is_none() && is_for_production(&config.trust_domain) {
+            let reason = "missing: every copy of the data folder would have the private keys; \
+                          docs/operators/wrapping-key.md says how to set it";
+            return Err(refuse(path, "wrapping", reason));
+        }
 
         let secret = match &mut config.wrapping {
             Some(MasterSource::PassphraseFile(file) | MasterSource::KeyFile(file)) => Some(file),

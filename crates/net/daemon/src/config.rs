@@ -6,11 +6,15 @@
 
 use std::path::{Path, PathBuf};
 
+use bailiwick_envelope::passkey::is_for_development;
+use bailiwick_transport::TlsFiles;
+use bailiwick_types::Name;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use toml::de::DeTable;
 
 pub use crate::http::local::ConsoleSection;
+use crate::joined::MemberFolder;
 
 /// The name of the file in a vault's data folder that has the key with which it signs checkpoints.
 /// Approvers' trust files must list the public key before the vault can lead, so the key may be
@@ -115,6 +119,32 @@ pub fn parse_without<T: DeserializeOwned>(
         }
     })?;
     Ok((value, base))
+}
+
+/// Returns whether a cluster is meant for real records. The others have a trust domain under the
+/// reserved name `.example`, as that of `bailiwick dev` does.
+pub fn is_for_production(trust_domain: &Name) -> bool {
+    !is_for_development(trust_domain.as_str())
+}
+
+/// Fails if a service's hand-written configuration is silent about revocation lists. With a bundle, the
+/// administrators have decided this. Call it before [`TlsFiles::rebase`], which removes the value
+/// `none`.
+///
+/// # Errors
+/// Returns [`ConfigError`] with the key `tls.revocations`.
+pub fn require_revocations(
+    path: &Path,
+    trust_domain: &Name,
+    tls: &TlsFiles,
+) -> Result<(), ConfigError> {
+    let has_bundle = || matches!(MemberFolder::from_config(path), Ok(Some(_)));
+    if tls.revocations.is_none() && is_for_production(trust_domain) && !has_bundle() {
+        let reason = "missing: a stolen certificate would work until it expires; name the file \
+                      with the revocation lists, or write \"none\" if your issuer makes no lists";
+        return Err(refuse(path, "tls.revocations", reason));
+    }
+    Ok(())
 }
 
 /// Builds the error for a key with an invalid value.

@@ -61,9 +61,10 @@ pub struct TlsFiles {
     /// from no other authority. A role may be in several families.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub families: Vec<AuthorityFamily>,
-    /// The PEM file with the revocation lists. If it is set, every certificate authority in use
-    /// needs a current list in it, because a certificate of unknown status is refused. The process
-    /// then also gets newer lists from the vaults, and passes its own on.
+    /// The PEM file with the revocation lists, or `none` if the issuer makes no lists. A service
+    /// without a bundle must have this key, except in a development cluster. Every certificate
+    /// authority in use needs a current list in the file, because a certificate of unknown status
+    /// is refused. The process also gets newer lists from the vaults, and passes its own on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revocations: Option<PathBuf>,
 }
@@ -433,8 +434,9 @@ impl TlsIdentity {
 }
 
 impl TlsFiles {
-    /// Resolves all relative paths against the folder `base`.
+    /// Resolves all relative paths against the folder `base`. The value `none` is not a path.
     pub fn rebase(&mut self, base: &Path) {
+        self.revocations.take_if(|file| file.as_os_str() == "none");
         let own = [&mut self.certificate, &mut self.key, &mut self.authorities];
         let families = self
             .families

@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_casework::mail::is_address;
-use bailiwick_daemon::config::{ConfigError, ConsoleSection, LogSection, parse, rebase, refuse};
+use bailiwick_daemon::config::{
+    ConfigError, ConsoleSection, LogSection, parse, rebase, refuse, require_revocations,
+};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
@@ -243,6 +245,7 @@ impl DeskConfig {
             config.console.iter_mut().map(|console| &mut console.socket),
         );
         rebase(&base, config.pseudonym_keys.values_mut());
+        require_revocations(path, &config.trust_domain, &config.tls)?;
         config.tls.rebase(&base);
 
         if config.seeds.is_empty() {

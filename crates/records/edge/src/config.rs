@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bailiwick_client::normalise::{Unplanned, Unserved};
-use bailiwick_daemon::config::{ConfigError, LogSection, parse_without, rebase, refuse};
+use bailiwick_daemon::config::{
+    ConfigError, LogSection, parse_without, rebase, refuse, require_revocations,
+};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Jurisdiction, Name};
@@ -133,6 +135,7 @@ impl EdgeConfig {
         let own = [&mut config.data, &mut config.signing_key, &mut config.trust];
         rebase(&base, own.into_iter().chain(&mut config.record_key));
         rebase(&base, config.pseudonym_keys.values_mut());
+        require_revocations(path, &config.trust_domain, &config.tls)?;
         config.tls.rebase(&base);
         if config.seeds.is_empty() {
             let reason = "empty: name the vault nodes that the edge connects to";

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_daemon::config::{ConfigError, LogSection, parse, refuse};
+use bailiwick_daemon::config::{ConfigError, LogSection, parse, refuse, require_revocations};
 use bailiwick_tlog::{KeyType, NoteVerifier};
 use bailiwick_transport::TlsFiles;
 use bailiwick_types::{Name, NodeId, Region, Timestamp};
@@ -83,6 +83,7 @@ impl VaultConfig {
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let (mut config, base): (Self, _) = parse(path)?;
         config.data = base.join(&config.data);
+        require_revocations(path, &config.trust_domain, &config.tls)?;
         config.tls.rebase(&base);
 
         let Some(own_seed) = config.seeds.iter().find(|seed| seed.id == config.node) else {

@@ -523,7 +523,7 @@ mod tests {
         assert!(text.contains("--from-config"), "{text}");
 
         let sample = include_str!("../../../../../config/approver-workflow.toml");
-        let sample = format!("wrapping = {{ key-file = \"old.key\" }}\n{sample}");
+        let sample = sample.replace("credential = \"wrapping-key\"", "key-file = \"old.key\"");
         std::fs::write(&config, &sample).expect("written");
         options.from_config = Some(config.clone());
 
