@@ -17,7 +17,7 @@ use bailiwick_devcluster::layout::{BACKEND, INTAKE, OPERATOR, SECOND_OPERATOR};
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::pages::{commands, page};
-use bailiwick_tests::{Running, cluster, eventually, inside, window};
+use bailiwick_tests::{Running, eventually, inside, prepared_cluster, rewrite, window};
 use bailiwick_transport::ExpectedPeer;
 use serde_json::{Value, json};
 
@@ -25,7 +25,7 @@ const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
-    let mut cluster = cluster(BINARY, &[]).await?;
+    let mut cluster = prepared_cluster(BINARY, &[], refuse_other_countries).await?;
     first_call(&cluster).context("the first call")?;
     one_bad_line(&cluster).await.context("one bad line")?;
     dead_feed(&cluster).await.context("a dead feed")?;
@@ -54,6 +54,14 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     theft::ends_the_backends_access(&cluster)
         .await
         .context("a stolen backend")
+}
+
+/// Has the edge refuse the countries without a policy, which the tests of refused moves need.
+fn refuse_other_countries(root: &Path) -> anyhow::Result<()> {
+    rewrite(&root.join("edge-1/edge-1.toml"), |config| {
+        config.insert("unserved".to_owned(), "refuse".into());
+        Ok(())
+    })
 }
 
 /// Posts a body to the route for shippers.

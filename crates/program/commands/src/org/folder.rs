@@ -42,7 +42,7 @@ use crate::output::Output;
 const STATE: &str = "state.toml";
 const SETTINGS: &str = "settings.toml";
 /// The lines with which a new provider's settings begin.
-const PROVIDER_SETTINGS: &str = "\
+pub const PROVIDER_SETTINGS: &str = "\
 # Your first jurisdiction also keeps the records of all countries that have no policy.
 # To turn them away, put unserved = \"refuse\" here or into the table [edge].
 unserved = \"unknown\"

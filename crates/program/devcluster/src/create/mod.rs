@@ -280,6 +280,7 @@ fn pseudonym_keys() -> BTreeMap<Jurisdiction, PathBuf> {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_casework::profile::Profile;
+    use bailiwick_client::normalise::Unserved;
     use bailiwick_edge::config::EdgeConfig;
     use bailiwick_envelope::IdentityKey;
     use bailiwick_keyholder::config::ApproverConfig;
@@ -301,7 +302,7 @@ mod tests {
             match service.verb {
                 "vault" => drop(VaultConfig::load(path).unwrap()),
                 "approver" => drop(ApproverConfig::load(path).unwrap()),
-                _ => drop(EdgeConfig::load(path).unwrap()),
+                _ => assert_eq!(EdgeConfig::load(path).unwrap().unserved, Unserved::Unknown),
             }
         }
 

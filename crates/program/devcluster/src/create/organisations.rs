@@ -8,6 +8,7 @@ use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_ceremony::{
     Bundle, Card, EncryptionKey, Kind, Organisation, OwnFiles, Passkey, ServedJurisdiction,
 };
+use bailiwick_commands::org::folder::PROVIDER_SETTINGS;
 use bailiwick_daemon::config::NOTE_KEY;
 use bailiwick_daemon::files::{self, read_secret, write_secret};
 use bailiwick_envelope::{IdentityKey, SigningKey};
@@ -51,6 +52,11 @@ impl Maker {
             revocations: None,
         };
 
+        let providers_own = OwnFiles {
+            settings: format!("{PROVIDER_SETTINGS}{SETTINGS}"),
+            ..own.clone()
+        };
+
         let mut provider = self.organisation(Role::Workflow, now)?;
         let mut counsel = self.organisation(Role::LegalReview, now)?;
         provider.admit(self.services_and_staff()?, now, rng)?;
@@ -83,7 +89,7 @@ impl Maker {
         }
 
         provider.accept(provider.examine(&counsel.publish(&own, now, rng)?.roster)?);
-        let published = provider.publish(&own, now, rng)?;
+        let published = provider.publish(&providers_own, now, rng)?;
         counsel.accept(counsel.examine(&published.roster)?);
 
         let bundles = published
