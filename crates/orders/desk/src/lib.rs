@@ -85,6 +85,7 @@ use bailiwick_case::Event;
 use bailiwick_client::leaders::LeaderWatch;
 use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
 use bailiwick_daemon::access::{ACCESS_LOG, AccessLog, TrustedPeople};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::console_watch::ConsoleWatch;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::data_lock::DataLock;
@@ -233,6 +234,18 @@ fn register(config: &DeskConfig) -> anyhow::Result<OwnRegister> {
     OwnRegister::open(config.register.clone()).context("cannot use the register")
 }
 
+/// Fails if a desk that has never run would keep its cases on one disk. A desk that already has an
+/// inbox goes on, and `bailiwick status` reports it.
+fn ensure_backup_if_new(config: &DeskConfig) -> anyhow::Result<()> {
+    let is_new = !config.data.join(inbox::FOLDER).exists();
+    anyhow::ensure!(
+        config.backup.is_some() || !is_new || !is_for_production(&config.trust_domain),
+        "a new desk needs a backup: add [backup] to its configuration, as in \
+         docs/operators/back-up-a-desk.md"
+    );
+    Ok(())
+}
+
 /// Runs a desk until `stop` is cancelled.
 ///
 /// # Errors
@@ -243,6 +256,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         service::begin(&config.log)?;
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
+        ensure_backup_if_new(&config)?;
         service::prepare_data(&config.data)?;
 
         let _lock = DataLock::take(&config.data)?;
@@ -464,5 +478,30 @@ impl Health for Desk {
             faults.extend(self.mailroom.faults(Instant::now()));
         }
         faults
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_new_desk_for_real_records_needs_a_backup_to_start() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../config/desk.toml");
+        let mut config = DeskConfig::load(std::path::Path::new(sample))?;
+        config.data = folder.path().to_owned();
+        config.trust_domain = "example.org".parse()?;
+        ensure_backup_if_new(&config)?;
+
+        config.backup = None;
+        assert!(ensure_backup_if_new(&config).is_err());
+        ensure_backup_if_new(&DeskConfig {
+            trust_domain: "bailiwick.example".parse()?,
+            ..config.clone()
+        })?;
+
+        inbox::testing::open(folder.path(), 1)?;
+        ensure_backup_if_new(&config)
     }
 }

@@ -15,6 +15,7 @@ use bailiwick_ceremony::{Bundle, Kind, Member, Roster, ServedJurisdiction};
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, calls};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::joined::{MemberFolder, POLL_INTERVAL};
 use bailiwick_daemon::reporting::trust_digest;
@@ -34,6 +35,7 @@ use crate::org::folder::refusal;
 use crate::output::{listed, print_failure};
 use crate::published_bundle::Subscription;
 
+const NOT_INITIALISED: &str = "could not initialise the cluster";
 /// How often to ask the cluster while waiting for it.
 const ASK_INTERVAL: Duration = Duration::from_millis(100);
 /// The pause before `--watch` repeats a run that failed.
@@ -157,6 +159,13 @@ async fn apply_bundle(
     } = caller;
     let provider = bundle.rosters().provider;
     let vaults = provider.vaults();
+    if let Some(refusal) = refuse_without_backups(bundle) {
+        let described = cluster.describe().await.or_fail(NOT_INITIALISED)?;
+        if described.cluster.is_none() {
+            return Err(refusal);
+        }
+    }
+
     if initialise(cluster, vaults.clone()).await? {
         output.say(&format!(
             "initialised the cluster with {} vaults",
@@ -201,13 +210,35 @@ async fn apply_bundle(
     Ok(())
 }
 
+/// Returns the reason why no new cluster may start from this bundle, if a region has no backup.
+pub(crate) fn refuse_without_backups(bundle: &Bundle) -> Option<Failure> {
+    if !is_for_production(&bundle.own.trust_domain) {
+        return None;
+    }
+
+    let region = bundle
+        .own
+        .vaults()
+        .into_iter()
+        .map(|vault| vault.region)
+        .find(|region| !bundle.backups.contains_key(region))?;
+    Some(Failure::refused(
+        NOT_INITIALISED,
+        format!("the vaults in {region} have no backup"),
+        format!(
+            "add [backup.{region}] to settings.toml as in docs/backup.md, hand out the new bundle, \
+             and restart the vaults; a folder is enough"
+        ),
+    ))
+}
+
 /// Initialises the cluster unless that was done before, and returns whether it did.
 ///
 /// # Errors
 /// [`Failure`] when the vaults refuse or do not answer.
 pub async fn initialise(cluster: &Cluster, nodes: Vec<VaultNode>) -> Result<bool, Failure> {
-    let what = "could not initialise the cluster";
-    if cluster.describe().await.or_fail(what)?.cluster.is_some() {
+    let described = cluster.describe().await.or_fail(NOT_INITIALISED)?;
+    if described.cluster.is_some() {
         return Ok(false);
     }
     match Operator::new(cluster.clone()).initialise(nodes).await {
@@ -215,7 +246,7 @@ pub async fn initialise(cluster: &Cluster, nodes: Vec<VaultNode>) -> Result<bool
         // The response may have been lost, so check whether the cluster was initialised anyway.
         Err(error) => match cluster.describe().await {
             Ok(described) if described.cluster.is_some() => Ok(true),
-            _ => Err(error.to_failure(what)),
+            _ => Err(error.to_failure(NOT_INITIALISED)),
         },
     }
 }

@@ -87,7 +87,7 @@ impl Inbox {
 
         let mut inbox = Self {
             data: data.to_owned(),
-            folder: data.join("inbox"),
+            folder: data.join(super::FOLDER),
             keys: ArcSwap::from_pointee(keys),
             contents: Mutex::default(),
             max_bytes,

@@ -49,6 +49,8 @@ pub(super) use room::RoomMetrics;
 
 /// The file in the data folder with the id by which the desk recognises its backup folder.
 pub(crate) const OWN_ID: &str = "backup-owner";
+/// The folder in the data folder that has the cases.
+pub(crate) const FOLDER: &str = "inbox";
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
 const UNWANTED: &str = "unwanted";

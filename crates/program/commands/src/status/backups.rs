@@ -1,6 +1,6 @@
-//! Shows how far each group's backup is behind, and when it was rehearsed. A missing backup or
-//! rehearsal is stated, but is no problem for `--check`; a vault itself reports a configured backup
-//! that needs an operator.
+//! Shows how far each group's backup is behind, and when it was rehearsed. A missing backup is a
+//! problem for `--check`, but a missing rehearsal is only stated. A vault itself reports a
+//! configured backup that needs an operator.
 
 use std::collections::BTreeSet;
 
@@ -86,6 +86,25 @@ impl BackupRow {
     }
 }
 
+/// Returns a problem for each region whose leaders make no backup, and for each of these desks.
+pub(super) fn missing_backups<'a>(
+    rows: &[BackupRow],
+    desks: impl Iterator<Item = &'a String>,
+) -> Vec<String> {
+    let regions: BTreeSet<_> = rows
+        .iter()
+        .filter(|row| !row.configured)
+        .map(|row| &row.region)
+        .collect();
+    let vaults = regions.into_iter().map(|region| {
+        format!("the vaults in {region} have no backup; docs/backup.md explains how to add one")
+    });
+    let desks = desks.map(|desk| {
+        format!("{desk} has no backup; docs/operators/back-up-a-desk.md explains how to add one")
+    });
+    vaults.chain(desks).collect()
+}
+
 /// Says since when all backups have passed a rehearsal, or names those that have not.
 fn describe_rehearsals(rows: &[BackupRow]) -> Option<String> {
     let configured = rows.iter().filter(|row| row.configured);
@@ -150,6 +169,22 @@ mod tests {
         let without = "backup of DE/0: none; its leader has no [backup] section";
         assert_eq!(lines[..2], [without, "backup of FR/0: 12 s behind"]);
         assert!(lines[2].starts_with("backups: no rehearsal is recorded for FR/0;"));
+    }
+
+    #[test]
+    fn each_region_and_desk_without_a_backup_is_one_problem() {
+        let rows = [("eu", true), ("us", false), ("us", false)];
+        let rows = rows.map(|(region, configured)| BackupRow {
+            region: region.to_owned(),
+            configured,
+            ..BackupRow::default()
+        });
+        assert!(missing_backups(&rows[..1], std::iter::empty()).is_empty());
+
+        let problems = missing_backups(&rows, std::iter::once(&"desk-1".to_owned()));
+        assert_eq!(problems.len(), 2, "{problems:?}");
+        assert!(problems[0].starts_with("the vaults in us have no backup"));
+        assert!(problems[1].starts_with("desk-1 has no backup"));
     }
 
     #[test]

@@ -28,6 +28,7 @@ use bailiwick_ceremony::Bundle;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::joined::MemberFolder;
 use bailiwick_envelope::theft::Theft;
@@ -39,7 +40,7 @@ use tokio::time::Instant;
 use crate::health;
 use crate::options::GlobalOptions;
 use crate::output::{Output, listed, printable};
-use backups::{BackupRow, describe_backups};
+use backups::{BackupRow, describe_backups, missing_backups};
 use bundles::BundleRow;
 use custody::CustodyRules;
 use evidence::Evidence;
@@ -428,10 +429,19 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         if let Some(bundle) = &bundle {
             document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
             authorities::note_missing(&mut document, &caller.cluster, bundle).await;
-            let mut missing = MissingPart::list(&bundle.services, &document.backups);
+            let mut missing = MissingPart::list(&bundle.services);
             missing.extend(document.system.iter().flat_map(MissingPart::reported));
             document.missing_for_production = Some(missing);
             document.custody = CustodyRules::of(bundle);
+        }
+
+        if is_for_production(&caller.profile.trust_domain) {
+            let desks = document
+                .system
+                .iter()
+                .flat_map(|system| &system.desks_without_backup);
+            let problems = missing_backups(&document.backups, desks);
+            document.problems.extend(problems);
         }
 
         document

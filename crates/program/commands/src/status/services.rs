@@ -36,9 +36,9 @@ pub(super) struct Overview {
     /// Whether an approver knows no authority that may ask.
     #[serde(skip)]
     pub(super) lacks_register: bool,
-    /// Whether a desk reports that it makes no backup.
+    /// The desks which report that they make no backup.
     #[serde(skip)]
-    pub(super) lacks_desk_backup: bool,
+    pub(super) desks_without_backup: Vec<String>,
     /// The problems that need an operator, one line each.
     #[serde(skip)]
     pub(super) problems: Vec<String>,
@@ -204,7 +204,7 @@ impl Overview {
             .filter(|line| only.is_none_or(|jurisdiction| applies_to(line, jurisdiction)));
         for line in lines {
             match line.strip_prefix(WARNING) {
-                Some(NO_DESK_BACKUP) => self.lacks_desk_backup = true,
+                Some(NO_DESK_BACKUP) => self.desks_without_backup.push(name.to_string()),
                 Some(warning) if warning.ends_with(EMPTY_REGISTER) => {}
                 Some(warning) => self.warnings.push(format!("{name}: {warning}")),
                 None => self.problems.push(format!("{name}: {line}")),
@@ -332,7 +332,6 @@ mod tests {
     use bailiwick_types::Role;
 
     use super::*;
-    use crate::status::production::MissingPart;
 
     const POLICY: Digest = Digest([9; 32]);
 
@@ -426,11 +425,11 @@ mod tests {
     }
 
     #[test]
-    fn a_desk_without_a_backup_is_missing_for_production() {
-        assert!(MissingPart::reported(&judge(|_| {})).is_empty());
+    fn a_desk_without_a_backup_is_named() {
+        assert!(judge(|_| {}).desks_without_backup.is_empty());
         let lines = vec![format!("{WARNING}{NO_DESK_BACKUP}")];
         let overview = judge(|services| report(services, 6).degraded = lines);
-        assert_eq!(MissingPart::reported(&overview), [MissingPart::DeskBackup]);
+        assert_eq!(overview.desks_without_backup, ["edge-1"]);
         assert!(overview.problems.is_empty());
     }
 

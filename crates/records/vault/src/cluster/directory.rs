@@ -7,10 +7,11 @@ use bailiwick_api::Refusal;
 use bailiwick_api::cluster::{
     Accepted, ClusterDescription, CreateJurisdiction, GroupDescription, Initialise,
 };
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_service::calls::READ_DIRECTORY;
 use bailiwick_shard::directory::{self, DirectoryCommand, DirectoryCommandBody, DirectoryOutcome};
 use bailiwick_topology::{ClusterView, GroupEntry};
-use bailiwick_types::{CommandKey, GroupId, Name, NodeId};
+use bailiwick_types::{CommandKey, GroupId, Name, NodeId, RejectionCode};
 
 use crate::Vault;
 
@@ -28,6 +29,17 @@ impl Vault {
         call: &CallContext<'_>,
         message: Initialise,
     ) -> Result<Accepted, Refusal> {
+        if self.config.backup.is_none() && is_for_production(&self.config.trust_domain) {
+            return Err(Refusal::Rejected {
+                code: RejectionCode::Placement,
+                message: format!(
+                    "a new cluster needs a backup, and {} has no [backup]: add one to every \
+                     vault, and restart them; a folder is enough",
+                    self.config.name
+                ),
+            });
+        }
+
         let body = DirectoryCommandBody::Initialise {
             cluster: message.cluster,
             trust_domain: self.config.trust_domain.clone(),
