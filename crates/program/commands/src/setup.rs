@@ -5,12 +5,43 @@ use std::path::Path;
 
 use bailiwick_casework::keys::RecipientCard;
 use bailiwick_casework::profile::read_policy;
+use bailiwick_client::TrustFile;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::schedule::Retention;
 use bailiwick_policy::Policy;
-use bailiwick_types::{CommandKey, Jurisdiction, Slot, VaultNode};
+use bailiwick_types::{CommandKey, Jurisdiction, Role, Slot, VaultNode};
 use serde::Deserialize;
+
+/// Returns whether a committee of `needed` of `size` approvers loses every record with two disks.
+pub(crate) fn is_too_small(needed: u8, size: u8) -> bool {
+    size.saturating_sub(needed) < 2
+}
+
+/// Fails if a trust file has a committee that is too small for a new cluster.
+///
+/// # Errors
+/// Returns a refusal that names the committee.
+pub fn ensure_committees_survive(trust: &TrustFile) -> Result<(), Failure> {
+    for section in &trust.jurisdictions {
+        for role in Role::ALL {
+            let committee = section.roster.committee(role);
+            let needed = committee.needed;
+            let size = u8::try_from(committee.members.len()).unwrap_or(u8::MAX);
+            if is_too_small(needed, size) {
+                return Err(Failure::refused(
+                    "could not initialise the cluster",
+                    format!(
+                        "the committee {role} needs {needed} of {size} approvers, so two lost \
+                         disks lose every record; 4 of 6 survives that"
+                    ),
+                    "if both organisations intend this, add --accept small-committee",
+                ));
+            }
+        }
+    }
+    Ok(())
+}
 
 /// The list of nodes that `operator init` reads.
 #[derive(Clone, Debug, Deserialize)]

@@ -4,6 +4,7 @@
 mod options;
 mod publishing;
 mod recipients;
+mod risks;
 mod settings;
 mod succession;
 
@@ -47,6 +48,15 @@ fn set_up(root: &Path) {
 }
 
 fn set_up_with_vaults_at(root: &Path, address: &str) {
+    admit_members(root, address, 3);
+    for line in ["@c/c.roster --dir @p", "@p/p.roster --dir @c"] {
+        let line = format!("org trust {line} --yes --accept small-committee");
+        command(root, &line).unwrap();
+    }
+}
+
+/// Creates both organisations, each with this many approvers, which is at least three.
+fn admit_members(root: &Path, address: &str, approvers: u8) {
     let run = |line: String| command(root, &line).unwrap();
     let init = |kind: &str, name: &str, more: &str| {
         run(format!(
@@ -63,7 +73,7 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
         ));
 
         let mut rest = String::new();
-        for number in 1..=3 {
+        for number in 1..=approvers {
             let approver = format!("{side}{number}");
             rest += &init("approver", &approver, "");
             rest += &init(
@@ -72,7 +82,7 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
                 &format!(" --for {approver}"),
             );
 
-            if side == "p" {
+            if side == "p" && number <= 3 {
                 rest += &init(
                     "vault",
                     &format!("v{number}"),
@@ -88,9 +98,6 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
 
         run(format!("org admit --yes --dir @{side}{rest}"));
     }
-
-    run("org trust @c/c.roster --yes --dir @p".to_owned());
-    run("org trust @p/p.roster --yes --dir @c".to_owned());
 }
 
 #[test]

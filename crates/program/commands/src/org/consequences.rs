@@ -101,6 +101,7 @@ impl Consequences {
 
         found.outages.extend(lost_keys);
         found.outages.extend(outages::missing_roles(before, after));
+        found.outages.extend(outages::new_risks(before, after));
         found
             .outages
             .extend(outages::undeclared_thefts(before, after));
@@ -116,6 +117,15 @@ impl Consequences {
         }
 
         Ok(found)
+    }
+
+    /// Finds the risks of a cluster whose organisations accept each other for the first time.
+    pub(super) fn for_new_cluster(organisation: &Organisation) -> Self {
+        let rosters = std::iter::once(organisation.roster()).chain(organisation.peer());
+        Self {
+            outages: rosters.flat_map(outages::risks).collect(),
+            ..Self::default()
+        }
     }
 
     fn of_edges_and_jurisdictions(before: &Roster, after: &Roster) -> Self {

@@ -241,10 +241,11 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         .as_ref()
         .zip(after)
         .map(|(before, after)| Consequences::between(&folder, before, after))
-        .transpose()?
-        .unwrap_or_default();
+        .transpose()?;
 
     let signed = folder.sign()?;
+    let consequences =
+        consequences.unwrap_or_else(|| Consequences::for_new_cluster(&folder.organisation));
     for line in &changes {
         note(line);
     }
@@ -281,16 +282,6 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
              still count for a recovery. Accept the other organisation's roster again after it has \
              accepted yours",
         );
-    }
-
-    let rosters = folder.organisation.rosters().into_iter();
-    for roster in rosters.flat_map(|rosters| rosters.both()) {
-        if roster.revocations.is_none() {
-            note(&format!(
-                "warning: no certificate can be revoked, because {} has no revocations.pem",
-                roster.organisation
-            ));
-        }
     }
 
     Ok(())

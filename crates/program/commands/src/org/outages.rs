@@ -1,5 +1,5 @@
-//! Finds the changes of a roster that stop a part of the service, or that take away the keys of
-//! stored records. Each administrator must accept such a change by the name of its consequence.
+//! Finds the changes of a roster that stop a part of the service, or that put stored records at
+//! risk. Each administrator must accept such a change by the name of its consequence.
 //!
 //! The `org` commands may have no network, so these checks use only the rosters and the times at
 //! which approvers have left.
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use bailiwick_casework::files::parse;
 use bailiwick_ceremony::{Kind, Roster};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_types::{Name, Role, Slot, Timestamp};
 use clap::ValueEnum;
@@ -16,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::folder::write_public;
 use crate::output::listed;
+use crate::setup::is_too_small;
 
 /// How long a successor needs to get its slot's keys for older records.
 const RESUPPLY: Duration = Duration::from_secs(2 * 86_400);
@@ -39,6 +41,10 @@ pub enum Outage {
     OrdersWait,
     /// Machines that lack the last bundles of a succession are cut off.
     CutOff,
+    /// A committee loses every record if it loses two disks.
+    SmallCommittee,
+    /// A stolen certificate cannot be revoked.
+    NoRevocation,
 }
 
 impl Outage {
@@ -51,6 +57,37 @@ impl Outage {
 
 /// An outage that a change causes, with a sentence that describes it.
 pub(super) type Finding = (Outage, String);
+
+/// Returns the risks of a new cluster that come from one organisation's roster.
+pub(super) fn risks(roster: &Roster) -> Vec<Finding> {
+    if !is_for_production(&roster.trust_domain) {
+        return Vec::new();
+    }
+
+    let name = &roster.organisation;
+    let (needed, size) = roster.quorum();
+    let small_committee = is_too_small(needed, size).then(|| {
+        let sentence = format!(
+            "the committee of {name} needs {needed} of {size} approvers, so two lost disks lose \
+             every record; 4 of 6 survives that"
+        );
+        (Outage::SmallCommittee, sentence)
+    });
+    let no_revocation = roster.revocations.is_none().then(|| {
+        let sentence =
+            format!("no certificate can be revoked, because {name} has no revocations.pem");
+        (Outage::NoRevocation, sentence)
+    });
+    small_committee.into_iter().chain(no_revocation).collect()
+}
+
+/// Returns the risks that a change of a roster adds.
+pub(super) fn new_risks(before: &Roster, after: &Roster) -> Vec<Finding> {
+    let known = risks(before);
+    let mut added = risks(after);
+    added.retain(|(risk, _)| known.iter().all(|(old, _)| old != risk));
+    added
+}
 
 /// Returns an outage for each role of which too few members are left.
 pub(super) fn missing_roles(before: &Roster, after: &Roster) -> Vec<Finding> {

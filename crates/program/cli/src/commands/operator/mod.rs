@@ -21,7 +21,8 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_commands::bootstrap::{self, BootstrapOptions};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::setup::NodesFile;
+use bailiwick_commands::setup::{NodesFile, ensure_committees_survive};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::Jurisdiction;
@@ -52,6 +53,9 @@ pub enum OperatorVerb {
         /// The nodes (TOML: a table array `nodes` of id, name, region, address).
         #[arg(long, value_name = "FILE")]
         nodes: PathBuf,
+        /// Accept that a committee in your trust file does not survive two lost disks.
+        #[arg(long, value_name = "CONSEQUENCE", value_parser = ["small-committee"])]
+        accept: Option<String>,
     },
     /// Manage nodes, leaders and placement.
     #[command(flatten)]
@@ -107,7 +111,7 @@ pub enum OperatorVerb {
 pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Failure> {
     match verb {
         OperatorVerb::Bootstrap(options) => bootstrap::run(options, global),
-        OperatorVerb::Init { nodes } => init(nodes, global),
+        OperatorVerb::Init { nodes, accept } => init(nodes, accept.is_some(), global),
         OperatorVerb::Cluster(verb) => cluster::run(verb, global),
         OperatorVerb::Jurisdiction(verb) => jurisdiction::run(verb, global),
         OperatorVerb::Enrol(verb) => enrol::run(verb, global),
@@ -128,8 +132,16 @@ pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Fai
     }
 }
 
-fn init(nodes: &Path, global: &GlobalOptions) -> Result<(), Failure> {
+fn init(
+    nodes: &Path,
+    accepts_small_committee: bool,
+    global: &GlobalOptions,
+) -> Result<(), Failure> {
     global.with_caller(async |caller| {
+        if is_for_production(&caller.profile.trust_domain) && !accepts_small_committee {
+            ensure_committees_survive(&caller.profile.trust_file()?)?;
+        }
+
         let id = caller
             .operator()
             .initialise(NodesFile::load(nodes)?.nodes)
