@@ -112,7 +112,7 @@ CERTIFICATE, REQUEST, SELECTION, DECISION, RELEASE, REFUSAL, DELIVERY, STATEMENT
 WITH_EXCERPT, OF_SUBJECT, OPENED = "bailiwick-receipt-1", "bailiwick-receipt-2", "bailiwick-opened-1"
 STATED = (
     "called-back notified enforcing-cleared enforcing-objected validated annulled notice-settled withdrawn "
-    "transcribed reinstated"
+    "transcribed reinstated mailbox-checked"
 ).split()
 
 

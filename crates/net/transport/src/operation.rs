@@ -264,7 +264,8 @@ procedures! {
     /// Upload one part of a large file that came with an order.
     SubmitFilePart = 0x0616, "submit-file-part", &[Intake] => Vault;
     /// Read one part of an order's large file as an approver, or of a cover note as its recipient.
-    ReadFilePart = 0x0617, "read-file-part", &[ApproverWorkflow, ApproverLegalReview, Recipient] => Vault;
+    /// Intake and the recipient can also read a desk's case number.
+    ReadFilePart = 0x0617, "read-file-part", &[Intake, ApproverWorkflow, ApproverLegalReview, Recipient] => Vault;
     /// Store the reason for a reviewer's objection, sealed to the rights panel.
     SubmitObjection = 0x061c, "submit-objection", &[ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
     /// Read the sealed reason for an objection.

@@ -136,6 +136,6 @@ pub struct TrustedIntake {
 impl Caseworker {
     /// Returns whether this person may make this kind of statement.
     pub fn may_state(&self, what: &Stated) -> bool {
-        self.states.contains(what.as_str())
+        self.states.contains(what.permission())
     }
 }

@@ -50,6 +50,9 @@ pub enum Stated {
     /// The earlier statements that ended this request's order were wrong. That counts once two
     /// people have stated it, one of whom is a reviewer of the legal-review committee.
     Reinstated,
+    /// The person has read the desk's mailbox, and no e-mail corrects or withdraws the order. For a
+    /// short time, commands then do without a desk that does not answer. Approvers ignore it.
+    MailboxChecked,
 }
 
 impl Stated {
@@ -93,6 +96,16 @@ impl Stated {
             Self::Withdrawn => "withdrawn",
             Self::Transcribed => "transcribed",
             Self::Reinstated => "reinstated",
+            Self::MailboxChecked => "mailbox-checked",
+        }
+    }
+
+    /// Returns the word with which a trust file allows this statement. A person who may state a
+    /// withdrawal may also state that none has arrived.
+    pub fn permission(&self) -> &'static str {
+        match self {
+            Self::MailboxChecked => Self::Withdrawn.as_str(),
+            _ => self.as_str(),
         }
     }
 
@@ -121,6 +134,7 @@ impl Canonical for Stated {
             Self::Withdrawn => encoder.u8(8),
             Self::Transcribed => encoder.u8(9),
             Self::Reinstated => encoder.u8(10),
+            Self::MailboxChecked => encoder.u8(11),
         };
     }
 
@@ -146,6 +160,7 @@ impl Canonical for Stated {
             8 => Self::Withdrawn,
             9 => Self::Transcribed,
             10 => Self::Reinstated,
+            11 => Self::MailboxChecked,
             _ => return Err(DecodeError::value("statement.what", "unknown")),
         })
     }

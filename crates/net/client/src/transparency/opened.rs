@@ -233,7 +233,7 @@ fn tells_of_order(content: &LeafContent) -> bool {
     match content {
         LeafContent::Request { .. } | LeafContent::Order(_) | LeafContent::Refusal { .. } => true,
         LeafContent::Statement(said) => match &said.what {
-            Stated::CalledBack { .. } | Stated::Transcribed => false,
+            Stated::CalledBack { .. } | Stated::Transcribed | Stated::MailboxChecked => false,
             // A validation on paper has no signature, and names the contact that was called.
             Stated::Validated(validation) => validation.verify().is_ok(),
             _ => true,

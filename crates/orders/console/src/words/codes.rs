@@ -250,6 +250,7 @@ pub(crate) fn statement(language: Language, word: &str) -> &str {
         "notice-settled" => STATEMENT_NOTICE_SETTLED,
         "withdrawn" => STATEMENT_WITHDRAWN,
         "reinstated" => STATEMENT_REINSTATED,
+        "mailbox-checked" => STATEMENT_MAILBOX_CHECKED,
         _ => return word,
     })
 }

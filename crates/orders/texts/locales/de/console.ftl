@@ -841,6 +841,7 @@ codes-statement-validated = hat die Bestätigung der Anordnung eingereicht
 codes-statement-annulled = erklärt, dass ein Gericht die Anordnung aufgehoben hat
 codes-statement-notice-settled = erklärt, dass die Unterrichtung der Person geklärt ist
 codes-statement-withdrawn = erklärt, dass die Behörde die Anordnung zurückgezogen hat
+codes-statement-mailbox-checked = erklärt, dass im Postfach weder eine Berichtigung noch eine Rücknahme liegt, damit die Anordnung ohne die Eingangsstelle beantwortet werden kann
 codes-statement-reinstated = erklärt, dass die Anordnung doch nicht beendet ist
 
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for

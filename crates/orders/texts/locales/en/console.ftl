@@ -1042,6 +1042,7 @@ codes-statement-validated = has handed in the order's validation
 codes-statement-annulled = states that a court has annulled the order
 codes-statement-notice-settled = states that notice to the person is settled
 codes-statement-withdrawn = states that the authority has withdrawn the order
+codes-statement-mailbox-checked = states that the mailbox has no correction or withdrawal, so that the order can be answered without the desk
 codes-statement-reinstated = states that the order has not ended after all
 
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for

@@ -837,6 +837,7 @@ codes-statement-validated = a remis la validation de l'injonction
 codes-statement-annulled = déclare qu'une juridiction a annulé l'injonction
 codes-statement-notice-settled = déclare que la question de l'information de la personne est réglée
 codes-statement-withdrawn = déclare que l'autorité a retiré l'injonction
+codes-statement-mailbox-checked = déclare que la boîte aux lettres ne contient ni correction ni retrait, afin qu'il puisse être répondu à l'injonction sans le bureau
 codes-statement-reinstated = déclare que l'injonction n'a finalement pas pris fin
 
 ## codes, obstacle: Explains why a reviewer cannot decide on a case, given the approver's code for

@@ -82,6 +82,9 @@ pub enum StatedWord {
     /// The order was not withdrawn, annulled or objected to after all. Two people must state this
     /// within 72 hours, and one of them must be a reviewer of the legal-review committee.
     Reinstated,
+    /// For an emergency while the desk is down: you have read its mailbox, and no e-mail corrects
+    /// or withdraws the order. Commands then do without the desk for an hour.
+    MailboxChecked,
 }
 
 /// Signs and sends a statement.
@@ -187,6 +190,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
         StatedWord::Withdrawn => Stated::Withdrawn,
         StatedWord::Transcribed => Stated::Transcribed,
         StatedWord::Reinstated => Stated::Reinstated,
+        StatedWord::MailboxChecked => Stated::MailboxChecked,
     })
 }
 
@@ -248,6 +252,9 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
             "the authority withdrew the order; its requests stop, and it cannot be entered again"
         }
         Stated::Transcribed => "the order that was entered says what its original says",
+        Stated::MailboxChecked => {
+            "you have read the desk's mailbox, and no e-mail corrects or withdraws the order; for an hour, it can be answered while the desk is down"
+        }
         Stated::Reinstated => {
             "the order has not ended after all; once two people have stated this, one of them for the legal-review committee, it can be entered again"
         }
@@ -266,7 +273,8 @@ mod tests {
             .iter()
             .filter_map(|word| Some(word.to_possible_value()?.get_name().to_owned()));
         let known = Stated::KNOWN_WORDS.iter().copied();
-        assert!(words.eq(known.chain([Stated::Reinstated.as_str()])));
+        let further = [Stated::Reinstated, Stated::MailboxChecked].map(|what| what.as_str());
+        assert!(words.eq(known.chain(further)));
     }
 
     #[test]

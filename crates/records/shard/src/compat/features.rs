@@ -357,6 +357,8 @@ features! {
     /// An order can be annulled at any time. An ending stops every request of its order that is not
     /// delivered. People can revoke it.
     OrderEndings = 23,
+    /// A person can state that the desk's mailbox has no e-mail that changes an order.
+    MailboxChecks = 23,
     /// A record without a content tag repeats a stored one only if their ranks do not differ.
     RankedDuplicates = 23,
     /// Another operator cancels the first step of shortening or withdrawing a declared loss only

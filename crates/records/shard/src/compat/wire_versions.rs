@@ -57,6 +57,13 @@ impl CommandBody {
             {
                 Feature::OrderEndings
             }
+            Self::StateCase { statement }
+            | Self::Vouch { statement }
+            | Self::StateByPasskey { statement, .. }
+                if statement.what == Stated::MailboxChecked =>
+            {
+                Feature::MailboxChecks
+            }
             _ if self.has_newer_passkey() => Feature::NewerPasskeys,
             Self::StateCase { statement }
             | Self::Vouch { statement }

@@ -117,7 +117,7 @@ pub use requests::{
 pub use stored_periods::{newest_committees, seat_successors, stored_periods};
 
 pub use crate::cases::extensions::request_extensions;
-pub use crate::requests::file_parts::cover_note_part;
+pub use crate::requests::file_parts::{case_number_part, cover_note_part};
 pub use crate::requests::history::history;
 pub use crate::requests::objections::sealed_objection;
 pub use crate::requests::search_gaps::{find_gaps, merge_gaps, search_gaps};

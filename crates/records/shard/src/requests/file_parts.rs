@@ -5,12 +5,13 @@
 //! order names.
 
 use bailiwick_envelope::order::{
-    ATTACHMENTS, COVER_NOTE_FILE, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart,
+    ATTACHMENTS, CASE_NUMBER_PART, COVER_NOTE_FILE, FILE_PART_BYTES, FILE_PARTS_BYTES, FilePart,
 };
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestId};
 
 use super::triage::illegal_event;
+use crate::administration::enrolment::{Kind, find};
 use crate::cases::order_files::{PARTS_MARK, part_key};
 use crate::cases::request_rows::{self, has_entered};
 use crate::machine::{Machine, Stop};
@@ -36,6 +37,24 @@ pub fn cover_note_part(
         }
         _ => Ok(None),
     }
+}
+
+/// Returns the case number that a desk has stored with a request. Returns `None` if there is none,
+/// or `reader` is neither the request's recipient nor enrolled for intake.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn case_number_part(
+    store: &dyn ReadStore,
+    id: RequestId,
+    reader: &Name,
+) -> Result<Option<Vec<u8>>, StoreError> {
+    let is_recipient =
+        request_rows::load(store, &id)?.is_some_and(|row| row.request.recipient.name == *reader);
+    if !is_recipient && find(store, Kind::Intake, reader)?.is_none() {
+        return Ok(None);
+    }
+    store.get(FILES, &part_key(&id, 0, CASE_NUMBER_PART))
 }
 
 /// Stores a part of a file for an open request, if the caller entered that request. A part that is

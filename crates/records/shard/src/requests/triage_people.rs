@@ -109,7 +109,12 @@ pub(crate) fn record_statement(
         return unanswered::settle(machine, row, case, statement);
     }
     if statement.what == Stated::Transcribed && is_comparison(machine, &row, &statement.by)? {
-        return record_comparison(machine, &row, case, statement);
+        // A comparison replaces no call-back.
+        check_other(machine.reader(), &row, &statement.by)?;
+        return record_without_effect(machine, &row, case, statement);
+    }
+    if statement.what == Stated::MailboxChecked {
+        return record_without_effect(machine, &row, case, statement);
     }
 
     if let Stated::Validated(validation) = &statement.what
@@ -195,15 +200,13 @@ fn is_comparison(machine: &Machine<'_>, row: &RequestRow, by: &Name) -> Result<b
         && machine.has(Feature::OpenEmptyRequests)?)
 }
 
-/// Logs that a second person has compared the order of a request without records with its original.
-/// This replaces no call-back, and the request's state does not change.
-fn record_comparison(
+/// Logs a statement that changes neither the request's state nor what the approvers assess.
+fn record_without_effect(
     machine: &mut Machine<'_>,
     row: &RequestRow,
     mut case: CaseRow,
     statement: CaseStatement,
 ) -> Result<Outcome, Stop> {
-    check_other(machine.reader(), row, &statement.by)?;
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push(LoggedStatement {
         statement,
@@ -346,7 +349,7 @@ fn check_allowed(
     let root = root(store)?;
     let is_allowed = |candidate: &CaseStatement| {
         let grant = Grant::new(
-            Right::States(candidate.what.as_str()),
+            Right::States(candidate.what.permission()),
             candidate.by.clone(),
             candidate.key,
         );
@@ -634,7 +637,7 @@ fn apply_statement(
         // the delivery.
         Stated::NoticeSettled if awaits_notice(row, case) => {}
         Stated::NoticeSettled => return moves(Event::NoticeSettled),
-        Stated::Reinstated => return Err(illegal_event(state, word)),
+        Stated::Reinstated | Stated::MailboxChecked => return Err(illegal_event(state, word)),
     }
 
     Ok(Effect::Fact)

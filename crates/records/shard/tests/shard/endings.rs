@@ -68,28 +68,73 @@ fn a_revocation_needs_an_ending_and_lets_the_order_be_ended_again() {
     let mut world = stocked();
     let id = enter(&mut world, 1, 1);
     world.adopt();
-    let early = world.say(id, "intake-2", Stated::Reinstated);
-    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
 
-    world.stated(id, "intake-2", Stated::Annulled);
-    let by_stranger = world.say(id, "stranger", Stated::Reinstated);
-    assert!(
-        matches!(by_stranger, Outcome::Rejected(_)),
-        "{by_stranger:?}"
-    );
-
-    let statement = Box::new(world.case_statement(id, "intake-2", Stated::Reinstated));
-    world.now = world.now.plus(Duration::from_mins(6));
-    let backdated = world.by("intake-2", CommandBody::StateCase { statement });
-    assert!(matches!(backdated, Outcome::Rejected(_)), "{backdated:?}");
-
-    for (by, what, statements) in [
-        ("intake-3", Stated::Annulled, 1),
-        ("intake-2", Stated::Reinstated, 2),
-        ("intake-2", Stated::Reinstated, 2),
-        ("intake-3", Stated::Annulled, 3),
-    ] {
-        assert_eq!(world.stated(id, by, what), State::Withdrawn);
-        assert_eq!(world.view(id).case.unwrap().statements.len(), statements);
+    let mut forged = world.about_order(Digest([2; 32]), "intake-2", Stated::Withdrawn);
+    if let CommandBody::EndOrder(ending) = &mut forged {
+        ending.statement.request = RequestId(ORDER.0);
     }
+    let old = world.about_order(ORDER, "intake-2", Stated::Reinstated);
+    world.now = world.now.plus(Duration::from_mins(6));
+
+    for outcome in [
+        world.by("intake-2", forged),
+        world.by("intake-2", old),
+        world.end_order(ORDER, "stranger", Stated::Withdrawn),
+        world.end_order(ORDER, "stranger", Stated::Reinstated),
+        world.end_order(ORDER, "intake-2", Stated::Notified),
+        world.say(id, "intake-2", Stated::Reinstated),
+    ] {
+        assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+    }
+    assert!(statements(&world, id).is_empty());
+}
+
+#[test]
+fn a_new_log_begins_with_the_endings_of_orders_that_had_no_request() {
+    let mut world = stocked();
+    world.adopt();
+    world.end_order(ORDER, "intake-2", Stated::Annulled);
+    world.end_order(ORDER, "intake-3", Stated::Reinstated);
+
+    let continuation = continuation::ended(&mut world, "a fire");
+    for role in Role::ALL {
+        for number in 1..=2 {
+            continuation::sign(&mut world, &continuation, role, number);
+        }
+    }
+
+    let logged: Vec<_> = query::leaves(&world.store, 0, 1000)
+        .unwrap()
+        .into_iter()
+        .filter_map(|leaf| match leaf.content {
+            LeafContent::OrderEnding(ending) => Some((ending.order(), ending.statement.what)),
+            _ => None,
+        })
+        .collect();
+    assert_eq!(
+        logged,
+        [(ORDER, Stated::Annulled), (ORDER, Stated::Reinstated)]
+    );
+}
+
+#[test]
+fn a_check_of_the_mailbox_is_logged_and_changes_nothing_else() {
+    let mut world = stocked();
+    let [open, disclosed] = [1, 2].map(|salt| enter(&mut world, salt, salt));
+    world.approve(disclosed);
+    world.disclose(disclosed);
+
+    for (id, state) in [(open, State::InReview), (disclosed, State::Disclosed)] {
+        let before = world.view(id);
+        assert_eq!(world.stated(id, "intake-2", Stated::MailboxChecked), state);
+
+        let mut after = world.view(id);
+        let check = after.case.as_mut().unwrap().statements.pop().unwrap();
+        assert_eq!(check.by.as_str(), "intake-2");
+        assert_eq!(after, before);
+    }
+
+    let statement = Box::new(world.case_statement(open, "intake-1", Stated::MailboxChecked));
+    let command = CommandBody::StateCase { statement };
+    assert_eq!(command.version(), Feature::MailboxChecks.version());
 }

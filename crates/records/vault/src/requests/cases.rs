@@ -9,10 +9,10 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::case::{OrderForMember, RequestView};
-use bailiwick_envelope::order::{COVER_NOTE_FILE, SealedFile};
+use bailiwick_envelope::order::{CASE_NUMBER_PART, COVER_NOTE_FILE, SealedFile};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_shard::{CommandBody, Outcome, Proof, query};
-use bailiwick_types::{Identity, RequestId, Role, ShardId, Slot};
+use bailiwick_types::{Identity, PeerRole, RequestId, Role, ShardId, Slot};
 use bytes::Bytes;
 
 use crate::Vault;
@@ -51,7 +51,7 @@ impl Vault {
     }
 
     /// Returns one part of a large attachment to an approver. A request's recipient can read only
-    /// the cover note.
+    /// the cover note and a desk's case number, and intake only that number.
     pub(crate) async fn read_file_part(
         &self,
         peer: &Identity,
@@ -62,7 +62,10 @@ impl Vault {
         let view = self.leader_view(shard).await?;
         let part = read_inline(|| match peer.role.committee() {
             Some(role) => query::order_file_part(&view, request, (role, &peer.id), place),
-            None if message.number == COVER_NOTE_FILE => {
+            None if place == (0, CASE_NUMBER_PART) => {
+                query::case_number_part(&view, request, &peer.id)
+            }
+            None if message.number == COVER_NOTE_FILE && peer.role == PeerRole::Recipient => {
                 query::cover_note_part(&view, request, &peer.id, message.part)
             }
             None => Ok(None),
