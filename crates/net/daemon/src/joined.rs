@@ -158,7 +158,7 @@ impl MemberFolder {
         };
         let mut generated = generator.configuration()?;
         overlay(&mut generated, own_keys);
-        // A profile with `desk = true` follows the bundle's desk, and names none while it has none.
+        // Release 1.7.0 wrote `desk = true` into a recipient's profile, for the bundle's desk.
         if generated.get(DESK_KEY) == Some(&toml::Value::Boolean(true)) {
             generated.remove(DESK_KEY);
             let desk = generator.first_url(Kind::Desk);

@@ -39,8 +39,8 @@ pub struct Profile {
     /// The address of an edge, as `https://host:port`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edge: Option<String>,
-    /// The address of the intake desk, as `https://host:port`. `disclose` then opens no records
-    /// that an unread e-mail holds back. With a bundle, `true` stands for its first desk.
+    /// The address of the intake desk, as `https://host:port`. Commands answer no order while it
+    /// has an unread e-mail about it, or does not answer. A bundle supplies its first desk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub desk: Option<String>,
     /// The caller's own trust file, which says whose key certificates and cosignatures it accepts.

@@ -22,6 +22,7 @@ pub mod bootstrap;
 pub mod caller;
 pub mod confirmation;
 pub mod connect;
+mod desk;
 pub mod disclose;
 pub mod display;
 pub mod dispute;

@@ -35,7 +35,7 @@ use serde::Serialize;
 
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
-use crate::disclose::unread_mail::case_id;
+use crate::desk::case_id;
 use crate::lookup::read_named;
 use crate::options::{GlobalOptions, instant};
 use crate::output::Column;

@@ -197,6 +197,10 @@ shapes! {
         /// The JSON of the findings with which the clerk entered the request.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub findings: Option<String>,
+        /// The results of the order's searches, as JSON for `bailiwick request letter`. Only
+        /// programs get them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub searches: Option<String>,
     }
 
     /// Selects authorities from the desk's own register. Without parameters, it selects all.
@@ -309,6 +313,7 @@ impl KeptOrder {
             has_unread_mail: None,
             restored_from: None,
             findings: None,
+            searches: None,
         }
     }
 }

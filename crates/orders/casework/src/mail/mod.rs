@@ -9,6 +9,7 @@
 //! ```
 
 pub mod changes;
+pub mod mailbox_check;
 pub mod messages;
 pub mod note;
 pub mod parcel;

@@ -3,11 +3,12 @@
 //! note with the order's files.
 //!
 //! # Security
-//! The note has no text, address or name, and is neither encrypted nor signed. It only informs
-//! people. The desk itself holds the records back, and no approver's check depends on the note.
+//! The note has no text, address or name, and is neither encrypted nor signed. It informs people,
+//! and tells a command that there is a desk to ask. The desk itself holds the records back, and no
+//! approver's check depends on the note.
 
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
-use bailiwick_client::{CallFailure, Cluster, calls};
+use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
 use bailiwick_types::{Jurisdiction, RequestId, ShardId};
@@ -117,5 +118,22 @@ impl MailNote {
     /// Returns whether there is nothing to tell.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+}
+
+/// Returns whether a desk has stored its case number with a request. Only intake and the request's
+/// recipient can tell.
+///
+/// # Errors
+/// Returns [`SendError`] if the vaults do not answer.
+pub async fn has_case_number(cluster: &Cluster, view: &RequestView) -> Result<bool, SendError> {
+    let shard = ShardId::home(view.request.jurisdiction);
+    let request = view.id;
+    let message = ReadFilePart::new(ReadOrder { shard, request }, 0, CASE_NUMBER_PART);
+    match cluster.send(shard, calls::READ_FILE_PART, &message).await {
+        Ok(number) => Ok(number.is_some()),
+        // The vaults of 1.7.0 do not let intake read any part.
+        Err(SendError::Failed(CallFailure::NotAuthorised(_))) => Ok(false),
+        Err(error) => Err(error),
     }
 }

@@ -8,11 +8,9 @@ mod access;
 pub mod search;
 pub mod serve;
 mod served_search;
-pub(crate) mod unread_mail;
 mod whole_order;
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
 use bailiwick_casework::disclose::doubts::add_doubts;
@@ -45,22 +43,18 @@ use bailiwick_types::{Digest, Jurisdiction};
 use clap::{Args, Subcommand};
 
 use crate::caller::Caller;
-use crate::dispute;
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
 use crate::output::{self, Output};
+use crate::{desk, dispute};
 use search::SearchOptions;
 use serve::ServeOptions;
-
-/// How long a user at a terminal has to abort before records are opened that would be printed but
-/// not saved.
-const ABORT_GRACE_PERIOD: Duration = Duration::from_secs(5);
 
 /// `bailiwick disclose`.
 #[derive(Debug, Subcommand)]
 pub enum DiscloseVerb {
-    /// Collect the approvers' parts, open the records, and acknowledge the delivery. Once the
-    /// request has lapsed, approvers release nothing.
+    /// Collect the approvers' parts, open the records, and acknowledge the delivery once a file has
+    /// them. Once the request has lapsed, approvers release nothing.
     Open(OpenOptions),
     /// Find whose an order's phone numbers and IP addresses are, after `request search`. No record
     /// is opened.
@@ -100,6 +94,18 @@ pub struct OpenOptions {
     /// others. The answer says how many could not be read.
     #[arg(long)]
     pub without_unreadable: bool,
+}
+
+impl OpenOptions {
+    fn writes_file(&self) -> bool {
+        self.out.is_some() || self.package.is_some()
+    }
+
+    /// Returns whether the delivery is acknowledged. The vaults then delete the approvers' shares,
+    /// so records that no file has would be lost.
+    fn acknowledges(&self) -> bool {
+        self.writes_file() && !self.no_acknowledgement
+    }
 }
 
 /// `bailiwick disclose package`.
@@ -150,7 +156,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let text = std::fs::read_to_string(file).for_file(file)?;
             let view = read_named(caller, &options.request, jurisdiction).await?;
             access::check_not_stopped(&caller.cluster, &view).await?;
-            unread_mail::check(&caller.profile, &view).await?;
+            desk::check_mail(caller, &view).await?;
             access::record(&caller.profile, "write-answer", &view)?;
 
             let mut answer =
@@ -190,7 +196,11 @@ async fn open(
         ));
     }
 
-    unread_mail::check(&caller.profile, &view).await?;
+    // A served answer is opened for the desk's console, which has just asked the desk itself.
+    if caller.profile.desk.is_some() || !options.answer.is_served {
+        desk::check_mail(caller, &view).await?;
+    }
+
     let wanted = AnswerOptions {
         // Only a package needs to be encrypted to the authority, because no other output of this
         // command is sent there.
@@ -209,9 +219,6 @@ async fn open(
 
     answer.expect_fresh_records();
     check_encryption(options, answer.only_for().is_some())?;
-    if is_only_printed(options, caller.output) {
-        warn_of_printing().await;
-    }
 
     let opening = recipient
         .open_with_inputs(
@@ -319,8 +326,6 @@ async fn open(
         unreadable::are_unreadable(&disclosure, &latest, options.wait_seconds)
     };
 
-    // A service acknowledges later, but would then count every selected record as opened.
-    let acknowledges = !options.no_acknowledgement || (options.answer.is_served && are_unreadable);
     let file = options.out.as_deref();
     let mut text = lines(&records).for_file(file.unwrap_or(Path::new("records")))?;
     if are_unreadable {
@@ -333,8 +338,7 @@ async fn open(
         write_new(file, text.as_bytes())?;
     }
 
-    let is_kept = file.is_some() || options.package.is_some();
-    if !is_kept {
+    if !options.writes_file() {
         print_records(&records, &text, caller.output);
         output::secure_printed(
             "the records were not saved, and the delivery was not acknowledged",
@@ -364,12 +368,14 @@ async fn open(
         write_package(caller, &view, &answer, folder, &kept).await?;
     }
 
-    if acknowledges {
-        // Acknowledging the delivery makes the vaults delete the approvers' shares.
-        if is_only_printed(options, caller.output) {
-            terminal::note("keep what was printed: these records cannot be opened again");
-        }
+    if !options.writes_file() {
+        terminal::note(
+            "the records were only printed, so the delivery is still open: --package FOLDER or --out FILE completes it",
+        );
+    }
 
+    // A service acknowledges later, but would then count every selected record as opened.
+    if options.acknowledges() || (options.answer.is_served && are_unreadable) {
         recipient
             .acknowledge(&disclosure)
             .await
@@ -384,27 +390,6 @@ fn is_subject_access(view: &RequestView) -> bool {
     view.case
         .as_ref()
         .is_some_and(|case| case.ticket.instrument.as_str() == SUBJECT_ACCESS)
-}
-
-/// Returns whether the records would only be printed to the screen, with no saved copy and no way
-/// to open them again.
-fn is_only_printed(options: &OpenOptions, output: Output) -> bool {
-    let is_kept = options.out.is_some() || options.package.is_some();
-    !is_kept && !options.no_acknowledgement && !output.is_json()
-}
-
-/// Warns that the records will not be saved, and pauses on a terminal so that the user can abort.
-/// It does not ask for confirmation, because scripts must be able to print records.
-async fn warn_of_printing() {
-    terminal::note(
-        "these records open only once, and would only be printed: --package FOLDER writes the answer for the authority, and \
-         --out FILE keeps the records",
-    );
-    if output::is_terminal() {
-        let seconds = ABORT_GRACE_PERIOD.as_secs();
-        terminal::note(&format!("To stop, press Ctrl-C within {seconds} seconds."));
-        tokio::time::sleep(ABORT_GRACE_PERIOD).await;
-    }
 }
 
 /// Checks that an encrypted answer has a package folder, and that the records stay available.
@@ -534,7 +519,6 @@ mod tests {
     use clap::Parser;
 
     use super::*;
-    use crate::output::OutputForm;
 
     #[derive(Parser)]
     struct Line {
@@ -542,21 +526,17 @@ mod tests {
         open: OpenOptions,
     }
 
-    /// A user who notices too late has nothing to send to the authority, and cannot open the
-    /// records again.
     #[test]
-    fn people_are_warned_before_records_are_only_printed() {
-        let [people, programs] = [OutputForm::Table, OutputForm::Json].map(Output::new);
-        for (options, output, is_warned) in [
-            ("", people, true),
-            ("", programs, false),
-            ("--package answer", people, false),
-            ("--out records", people, false),
-            ("--no-acknowledgement", people, false),
+    fn only_records_that_a_file_has_are_acknowledged() {
+        for (options, acknowledges) in [
+            ("", false),
+            ("--package answer", true),
+            ("--out records", true),
+            ("--out records --no-acknowledgement", false),
         ] {
             let line = format!("open 2026/4711 {options}");
             let line = Line::try_parse_from(line.split_whitespace()).expect("a command");
-            assert_eq!(is_only_printed(&line.open, output), is_warned, "{options}");
+            assert_eq!(line.open.acknowledges(), acknowledges, "{options}");
         }
     }
 }

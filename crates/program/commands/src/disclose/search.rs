@@ -104,7 +104,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let recipient = caller.recipient()?;
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     check_is_search(&view)?;
-    super::unread_mail::check(&caller.profile, &view).await?;
+    crate::desk::check_mail(caller, &view).await?;
 
     let wait = options.wait_seconds;
     let gaps = search_gaps(&caller.cluster, &view)
@@ -188,7 +188,7 @@ fn next_step(has_people: bool, search: &str, file: &Path) -> String {
     } else {
         format!(
             "if the order also names accounts, intake enters it: {enter}; otherwise intake tells the authority: \
-             bailiwick request letter {search} --order ORDER --code data_not_held"
+             bailiwick request letter {search} --order ORDER --found {file} --code data_not_held"
         )
     }
 }

@@ -12,8 +12,9 @@ use bailiwick_casework::whole_order::enclosures::OrderLetter;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::{Failure, ForFile};
 
-use super::{PackageOptions, access, unread_mail, write_package};
+use super::{PackageOptions, access, write_package};
 use crate::caller::Caller;
+use crate::desk;
 use crate::lookup::read_named;
 
 /// Parses a value of `--part`.
@@ -73,7 +74,7 @@ pub(super) async fn run(
         let text = std::fs::read_to_string(file).for_file(file)?;
         let view = read_named(caller, name, jurisdiction).await?;
         access::check_not_stopped(&caller.cluster, &view).await?;
-        unread_mail::check(&caller.profile, &view).await?;
+        desk::check_mail(caller, &view).await?;
         access::record(&caller.profile, "write-answer", &view)?;
 
         let mut answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;

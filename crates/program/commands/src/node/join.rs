@@ -131,11 +131,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             "# The bundle supplies all keys of docs/reference/configuration.md. A key that you add here replaces its value.\n\
              bundle = \"{BUNDLE_FILE}\"\n"
         );
-        if kind == Kind::Recipient {
-            text.push_str(
-                "desk = true    # `disclose` asks the bundle's first desk about unread mail\n",
-            );
-        } else if kind == Kind::Vault {
+        if kind == Kind::Vault {
             text += &format!("cache_mib_per_group = {CACHE_MIB_PER_GROUP}\n");
         }
 

@@ -16,7 +16,7 @@ use bailiwick_types::{Jurisdiction, RequestState};
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
-use crate::disclose::unread_mail::{has_unread_mail, held_back};
+use crate::desk::{has_unread_mail, held_back};
 use crate::lookup::read;
 
 const NOT_YET: &str = "the letter cannot be written yet";
@@ -145,7 +145,7 @@ pub(super) async fn notes(
         notes.contradiction = Some(Obstacle::FoundSomebody);
     }
 
-    notes.has_unread_mail = has_unread_mail(profile, view).await?;
+    notes.has_unread_mail = has_unread_mail(caller, view).await?;
     Ok(notes)
 }
 

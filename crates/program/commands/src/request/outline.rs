@@ -23,7 +23,7 @@ use bailiwick_types::RequestState;
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
-use crate::disclose::unread_mail::{has_unread_mail, held_back};
+use crate::desk::{has_unread_mail, held_back};
 use crate::options::instant;
 use crate::order::requests::{NOT_FOUND, requests_of};
 
@@ -144,7 +144,7 @@ pub(super) async fn run(
 
     // The recipient asks the desk itself before it adds records to an outline.
     if waits_for_mail(&outline) && (is_pdf || outline.opened().next().is_none()) {
-        notes.has_unread_mail = has_unread_mail(profile, view).await?;
+        notes.has_unread_mail = has_unread_mail(caller, view).await?;
         facts.notes = Some(notes);
     }
 

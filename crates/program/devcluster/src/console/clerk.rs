@@ -23,7 +23,9 @@ use serde_json::json;
 
 use super::Backends;
 use crate::create;
-use crate::layout::{BACKEND, CLERK, COLLEAGUE, CONSOLE_SOCKET, Layout, RECIPIENT, Service, name};
+use crate::layout::{
+    BACKEND, CLERK, COLLEAGUE, CONSOLE_SOCKET, INTAKE, Layout, RECIPIENT, Service, name,
+};
 use crate::people::PANEL;
 
 /// The number of days for which answers are kept.
@@ -103,14 +105,18 @@ pub(crate) fn write_desk(
     let mut config = DeskConfig {
         listen: create::local(ports.clerk()),
         health: create::local(ports.clerk_health()),
-        callers: PEOPLE.into_iter().chain([BACKEND]).map(name).collect(),
+        callers: PEOPLE
+            .into_iter()
+            .chain([BACKEND, INTAKE])
+            .map(name)
+            .collect(),
         console: Some(create::console()),
         ..create::desk(ports)
     };
 
     // A development cluster made by an earlier version has no signing key for the intake service,
     // and does not require signed commands.
-    if !layout.key(crate::layout::INTAKE).exists() {
+    if !layout.key(INTAKE).exists() {
         let inbox_key = layout.key("inbox");
         if !inbox_key.exists() {
             bailiwick_casework::keys::generate_signing_key(&inbox_key)?;
@@ -145,10 +151,10 @@ pub fn hand_out_answers(layout: &Layout) -> LocalBoxFuture<'_, ()> {
     })
 }
 
-/// Names the clerk's desk in the recipient's profile, so that `disclose` opens no records that an
+/// Names the clerk's desk in a person's profile, so that their commands answer no order that an
 /// e-mail holds back. A profile that already names a desk stays as it is.
-fn name_desk(layout: &Layout) -> anyhow::Result<()> {
-    let path = layout.profile(RECIPIENT);
+fn name_desk(layout: &Layout, person: &str) -> anyhow::Result<()> {
+    let path = layout.profile(person);
     let named = || format!("cannot name the desk in {}", path.display());
     let text = std::fs::read_to_string(&path).with_context(named)?;
     let profile: toml::Table = toml::from_str(&text).with_context(named)?;
@@ -162,7 +168,8 @@ fn name_desk(layout: &Layout) -> anyhow::Result<()> {
 }
 
 async fn serve_answers(layout: &Layout) -> Result<(), Failure> {
-    name_desk(layout)?;
+    name_desk(layout, RECIPIENT)?;
+    name_desk(layout, INTAKE)?;
     let recipient = Caller::load(&layout.profile(RECIPIENT))?;
     let folder = folder(layout);
     let options = ServeOptions {
@@ -211,7 +218,15 @@ mod tests {
         let layout = create::create(&root, 7400, bailiwick_client::now())?;
         let service = desk(&layout)?;
         let config = DeskConfig::load(&service.config)?;
-        let callers = ["mila", "noah", "gina", "hugo", "iris", "backend-1"];
+        let callers = [
+            "mila",
+            "noah",
+            "gina",
+            "hugo",
+            "iris",
+            "backend-1",
+            "intake-1",
+        ];
         assert_eq!(config.callers, BTreeSet::from(callers.map(name)));
 
         let socket = config.console.context("a console")?.socket;

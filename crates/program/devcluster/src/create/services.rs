@@ -143,6 +143,8 @@ fn profile(generator: Generator<'_>) -> anyhow::Result<Profile> {
     let is_recipient = profile.recipient_key.is_some();
     Ok(Profile {
         tls: tls(id),
+        // `bailiwick dev` names its desk once it has started that.
+        desk: None,
         letterhead: letterhead(),
         signatory: signatory(),
         access_log: is_recipient.then(|| PathBuf::from(format!("../{id}/access-log"))),

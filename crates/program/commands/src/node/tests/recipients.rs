@@ -5,7 +5,7 @@ use bailiwick_casework::profile::Profile;
 use super::{card, command, set_up};
 
 #[test]
-fn a_new_recipient_follows_its_desk_and_an_earlier_one_keeps_its_profile() {
+fn every_recipient_follows_its_bundles_desk() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
@@ -29,7 +29,12 @@ fn a_new_recipient_follows_its_desk_and_an_earlier_one_keeps_its_profile() {
     admit(card(root, "desk", "d1", " --address desk.example.org"));
     assert_eq!(desk().as_deref(), Some("https://desk.example.org:7420"));
 
-    std::fs::write(&profile, "bundle = \"organisation.bundle\"\n").unwrap();
-    command(root, "node join @p/p.bundle --yes --dir @answers").unwrap();
-    assert_eq!(desk(), None);
+    for line in ["", "desk = true"] {
+        std::fs::write(
+            &profile,
+            format!("bundle = \"organisation.bundle\"\n{line}\n"),
+        )
+        .unwrap();
+        assert_eq!(desk().as_deref(), Some("https://desk.example.org:7420"));
+    }
 }
