@@ -37,8 +37,8 @@ records_per_day = 10000
 [budget.orders]
 requests_per_authority_day = 50
 requests_per_officer_day = 10
-subjects_per_authority_day = 100
-subjects_per_officer_day = 20
+subjects_per_authority_day = 400
+subjects_per_officer_day = 200
 ";
 
 /// The keys of a trust file that an organisation may set. All others come from the rosters.

@@ -33,6 +33,8 @@
 //! | `delivered` | `disclosed` | `delivered` |
 //! | `notice-settled` | `delivered` | `closed` |
 //! | `nothing-found` | pending | `no-data` |
+//! | `denied-by-quorum` | `approved`, `releasing`, `failed` | `no-data` |
+//! | `unsearchable-by-quorum` | `approved`, `releasing`, `failed` | `refused` |
 //!
 //! A request begins as `triage` if it came with an order's ticket. Any other begins as `in-review`,
 //! or as `no-data` if it selects no records and the policy demands no order. Each new assessment,
@@ -41,8 +43,9 @@
 //! the enforcing authority, only an approved request waits for the answer: `authority-awaited` then
 //! replaces `approved`.
 //!
-//! If an order's request selects no records, `nothing-found` replaces `approved`. Such a request
-//! needs no reviewers, unless it has been before the rights panel.
+//! An authority's request that selects no records is approved like any other, and ends with
+//! `denied-by-quorum`. For a drill or a user's own request, `nothing-found` replaces `approved`.
+//! Those need no reviewers, unless they have been before the rights panel.
 //!
 //! The caller decides how many approvers and reviewers form a quorum, and which of them are
 //! trusted.
@@ -109,6 +112,11 @@ words! {
         NoticeSettled = "notice-settled",
         /// A request that selects no records has passed the checks that its denial needs.
         NothingFound = "nothing-found",
+        /// A quorum of each committee has cleared the denial of an approved request.
+        DeniedByQuorum = "denied-by-quorum",
+        /// A quorum of each committee has cleared an approved search that selects nothing, but had
+        /// to skip stored records.
+        UnsearchableByQuorum = "unsearchable-by-quorum",
     }
 }
 
@@ -157,6 +165,8 @@ pub fn next_state(state: RequestState, event: Event) -> Option<RequestState> {
         Event::Delivered => (state == State::Disclosed, State::Delivered),
         Event::NoticeSettled => (state == State::Delivered, State::Closed),
         Event::NothingFound => (state.is_pending(), State::NoData),
+        Event::DeniedByQuorum => (is_releasing, State::NoData),
+        Event::UnsearchableByQuorum => (is_releasing, State::Refused),
     };
 
     is_possible.then_some(next)

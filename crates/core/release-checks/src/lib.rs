@@ -20,6 +20,7 @@
 //!   -> SubjectsConfirmed -> KnownCase -> PolicyPassed -> VerifiedLabels -> VerifiedSelection ->
 //!   ApprovableRelease -> (leaf) -> CosignedCheckpoint -> ReleaseLogged -> ReleaseOrder -> SealedRelease -> sealed partials
 //! ```
+//! A request without records becomes a [`ClearedDenial`] after `PolicyPassed` instead.
 //! [`ReleaseState`] tracks the progress of each release, and tells the *driver* what to do next.
 //! The driver is the approver service, which does all persistence and networking.
 //!
@@ -69,6 +70,7 @@ pub use logged_indexes::LoggedIndexes;
 pub use order_history::{CaseHistory, OrderHistory};
 pub use partitions::PartitionFacts;
 pub use refusal::ReleaseRefusal;
+pub use release::denial::{ClearedDenial, DenialChecks};
 pub use release::{
     ApprovableRelease, Checks, MismatchError, PredecessorSession, ReleaseError, ReleaseOrder,
     StoredMaterial,

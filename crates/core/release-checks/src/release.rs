@@ -10,6 +10,7 @@
 //! others have cosigned.
 
 pub mod accounting;
+pub mod denial;
 #[cfg(feature = "full")]
 pub mod dispute;
 pub mod evidence;

@@ -175,7 +175,8 @@ fn steps_by_request(
                     steps.involved.take(statement);
                 }
             }
-            LeafContent::Release(intent) => {
+            // A release of no records is a denial, which is not counted as a disclosure.
+            LeafContent::Release(intent) if intent.count > 0 => {
                 if let Some(steps) = requests.get_mut(&intent.request) {
                     steps.releases.push(MemberRelease {
                         leaf: index,

@@ -12,7 +12,6 @@ use bailiwick_client::{Cluster, now};
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
-use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::RuleId;
 use bailiwick_types::{RequestState, Role, Timestamp};
 use futures::future::BoxFuture;
@@ -100,17 +99,14 @@ pub fn has_skipped_checks(view: &RequestView) -> bool {
             .any(is_obstacle)
 }
 
-/// Gives the approvers a moment to check a request without records, so that an ordinary signed
-/// order is `no-data` by the time its entry returns. An emergency needs a call-back first, and does
+/// Gives the approvers a moment to check a drill or a user's own request without records, so that it
+/// is `no-data` by the time its entry returns. An authority's order goes to the reviewers, and does
 /// not wait.
 pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, RequestView> {
     let is_checked_now = |view: &RequestView| {
         view.state == RequestState::Triage
             && view.selection.count == 0
-            && view
-                .case
-                .iter()
-                .any(|case| case.ticket.priority != TicketPriority::Emergency)
+            && view.case.iter().any(|case| !case.ticket.is_of_authority())
     };
     Box::pin(wait_while(cluster, view, is_checked_now))
 }

@@ -96,6 +96,12 @@ pub enum TicketError {
 }
 
 impl OrderTicket {
+    /// Returns whether the order is an authority's, and neither a drill nor a user's request for
+    /// their own data.
+    pub fn is_of_authority(&self) -> bool {
+        ![DRILL, SUBJECT_ACCESS].contains(&self.instrument.as_str())
+    }
+
     /// Signs a ticket on the officer's own device, replacing any existing signature.
     pub fn sign(mut self, key: &SigningKey, signed_at: Timestamp) -> Self {
         let signature = sign(key, SignatureTag::Order, |e| {

@@ -33,6 +33,8 @@ released-by-quorum       .   .   .   .   .  dis dis dis dis  .   .
 delivered                .   .   .   .   .   .   .   .  del  .   .
 notice-settled           .   .   .   .   .   .   .   .   .  clo  .
 nothing-found           no- no- no- no- no-  .   .   .   .   .   .
+denied-by-quorum         .   .   .   .   .  no- no- no-  .   .   .
+unsearchable-by-quorum   .   .   .   .   .  ref ref ref  .   .   .
 ";
 
 fn state(letters: &str) -> State {

@@ -357,7 +357,7 @@ impl EarlierRequests {
             };
 
             let is_over = |history: &RequestHistory| {
-                history.recall().is_some() && history.releases().is_empty()
+                history.recall().is_some() && !history.has_released_records()
             };
             self.requests.get(id).is_some_and(has_later)
                 && follower.facts().request(*id).is_some_and(is_over)
@@ -436,7 +436,7 @@ impl EarlierRequests {
                     || history.refusal().is_some()
                     || earlier.not_after <= follower.log_time()
                     || history.selections().iter().all(|(list, _)| list.count == 0);
-                !is_over || !history.releases().is_empty()
+                !is_over || history.has_released_records()
             };
 
             entries.push(EarlierEntry {
@@ -485,7 +485,7 @@ impl EarlierRequests {
             let is_own_search =
                 same_case && self.is_search(id) && request.purpose != Purpose::Search;
             let is_undecided = history.is_some_and(|history| {
-                history.releases().is_empty() && history.refusal().is_none()
+                !history.has_released_records() && history.refusal().is_none()
             });
             let is_same_matter =
                 is_own_search || (is_undecided && replaces_earlier(follower, request, id, earlier));
@@ -552,7 +552,7 @@ impl EarlierRequest {
         // records.
         let is_denied = self.is_said_to_have_ended && history.has_selected_nothing();
         let is_open = !is_denied && follower.log_time() < self.not_after;
-        is_open || !history.releases().is_empty()
+        is_open || history.has_released_records()
     }
 
     /// Describes the request for rule R20, as one that is neither answered nor ended.

@@ -166,7 +166,7 @@ pub fn entered_meanwhile(follower: &LogFollower, refused: RequestId) -> Vec<Requ
             .is_some_and(|place| meanwhile.contains(&place.index))
             && history.refusal().is_none()
             && history.recall().is_none()
-            && history.releases().is_empty()
+            && !history.has_released_records()
             && follower.order_history().case(**id).is_some()
     });
     open.map(|(id, _)| *id).collect()

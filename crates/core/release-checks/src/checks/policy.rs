@@ -20,7 +20,6 @@ use crate::earlier_requests::Asker;
 use crate::facts::utc_day;
 use crate::follower::LogFollower;
 use crate::order_history::CaseBasis;
-use crate::release::ApprovableRelease;
 use crate::second_looks::open_until;
 use crate::trust::{JurisdictionTrust, PolicyCopies, Seat};
 
@@ -218,14 +217,14 @@ impl PolicyPassed {
     }
 
     /// Checks that the budgets have room for this release in addition to the member's releases that
-    /// are `posted` but not yet folded. Without this check, the last of them could be logged on a
-    /// day that is already full, and could then never be sent.
+    /// are `posted` but not yet folded, each with its number of records. Without this check, the
+    /// last of them could be logged on a day that is already full, and could then never be sent.
     ///
     /// # Errors
     /// [`PolicyRefusal`] names the budget.
     pub fn check_budget_with_posted<'a>(
         &self,
-        posted: impl Iterator<Item = &'a ApprovableRelease>,
+        posted: impl Iterator<Item = (&'a Self, u32)>,
         trust: &JurisdictionTrust,
         follower: &LogFollower,
         quorum: &QuorumCertificate,
@@ -233,8 +232,8 @@ impl PolicyPassed {
     ) -> Result<(), PolicyRefusal> {
         let mut asker = self.asker.clone();
         let mut records = BTreeMap::new();
-        for other in posted {
-            let request = other.request().id();
+        for (other, count) in posted {
+            let request = other.request;
             let history = follower.facts().request(request);
             let is_folded =
                 history.is_some_and(|history| history.releases_of(self.seat).next().is_some());
@@ -242,8 +241,8 @@ impl PolicyPassed {
                 continue;
             }
 
-            let other_asker = other.policy().asker();
-            records.insert(request, other_asker.budgeted_records(other.intent().count));
+            let other_asker = other.asker();
+            records.insert(request, other_asker.budgeted_records(count));
 
             // Requests with an order are counted by their tickets instead.
             let has_order = follower

@@ -47,6 +47,11 @@ pub struct LoggedRelease {
 }
 
 impl LoggedRelease {
+    /// Returns whether the release is of records, and not a denial.
+    pub(crate) fn has_records(&self) -> bool {
+        self.intent.count > 0
+    }
+
     /// Returns the seat that the release names.
     pub(crate) fn seat(&self) -> Seat {
         let ReleaseIntent { role, slot, .. } = self.intent;
@@ -90,7 +95,7 @@ impl RequestHistory {
     }
 
     /// Returns whether the request's first selection is empty.
-    pub(crate) fn has_selected_nothing(&self) -> bool {
+    pub fn has_selected_nothing(&self) -> bool {
         self.selections
             .first()
             .is_some_and(|(selection, _)| selection.count == 0)
@@ -110,9 +115,14 @@ impl RequestHistory {
         &self.decisions
     }
 
-    /// Returns the releases in log order.
+    /// Returns the releases in log order. Those of a denial have no records.
     pub fn releases(&self) -> &[LoggedRelease] {
         &self.releases
+    }
+
+    /// Returns whether the log has a release that is not a denial.
+    pub fn has_released_records(&self) -> bool {
+        self.releases.iter().any(LoggedRelease::has_records)
     }
 
     /// Iterates over one member's releases.
@@ -128,10 +138,10 @@ impl RequestHistory {
         self.request.is_some()
             && self.delivery.is_none()
             && self.recall.is_none()
-            && self.releases_of(seat).next().is_some()
+            && self.releases_of(seat).any(LoggedRelease::has_records)
     }
 
-    /// Returns whether any member has validly released the request. `identity` gives each seat's
+    /// Returns whether any member has validly released records. `identity` gives each seat's
     /// key. The signature must be checked, because a leader can log unsigned releases.
     pub(crate) fn is_released(&self, identity: impl Fn(Seat) -> Option<IdentityKey>) -> bool {
         let cached = self.released_by.0.get();
@@ -143,7 +153,7 @@ impl RequestHistory {
             let seat = release.seat();
             let key = identity(seat)?;
             let verified = release.intent.verify(&key);
-            verified.is_ok().then_some((seat, key))
+            (release.has_records() && verified.is_ok()).then_some((seat, key))
         };
         let Some(signer_key) = self.releases.iter().find_map(signer) else {
             return false;
@@ -199,7 +209,10 @@ impl RequestHistory {
         })?;
         let counts = |place: LeafPlace| place.logged_at <= last;
         let is_answered = self.request.is_some_and(counts)
-            && self.releases.iter().any(|release| counts(release.place));
+            && self
+                .releases
+                .iter()
+                .any(|release| release.has_records() && counts(release.place));
         is_over_for_good(last, now).then_some(is_answered)
     }
 }

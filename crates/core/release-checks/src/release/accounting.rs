@@ -391,7 +391,7 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
     let mut released = None;
     for content in log {
         let events = match content {
-            LeafContent::Release(intent) => {
+            LeafContent::Release(intent) if intent.count > 0 => {
                 released = Some(intent.request);
                 if is_counting {
                     roles.entry(intent.request).or_default().insert(intent.role);
@@ -444,7 +444,8 @@ pub fn reconcile(
     let mut requests: BTreeMap<RequestId, RequestActivity> = BTreeMap::new();
     for (index, leaf) in leaves {
         match &leaf.content {
-            LeafContent::Release(intent) => {
+            // A denial releases no shares, so no ledger has it.
+            LeafContent::Release(intent) if intent.count > 0 => {
                 // A leaf that no member signed is not a release.
                 let Some(member) = intent_signer(intent, trust) else {
                     continue;

@@ -5,6 +5,7 @@
 //! ```text
 //! Foreseen -> Due --all checks hold--> Intended --approvals and own leaf under one cosigned checkpoint--> Sealing
 //!     --on the disk, and sealed--> Sealed --the leader has every partial--> Delivered
+//! Due --all checks of a denial hold--> Denying --own leaf is folded--> (forgotten)
 //! Due, Intended, Sealing --a check fails for good--> Refused
 //! ```
 //! Each state owns its data. Data fetched for the checks is dropped after them, and nothing remains
@@ -19,10 +20,11 @@ use std::time::{Duration, Instant};
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_types::{Digest, HoldId, KeyId, Timestamp};
 
-use crate::checks::{ReleaseLogged, ReleaseLoggedRefusal};
+use crate::checks::{PolicyPassed, ReleaseLogged, ReleaseLoggedRefusal};
 use crate::facts::RequestHistory;
 use crate::follower::LogFollower;
 use crate::refusal::ReleaseRefusal;
+use crate::release::denial::ClearedDenial;
 use crate::release::{ApprovableRelease, ReleaseOrder};
 use crate::sealed::SealedRelease;
 
@@ -43,6 +45,8 @@ pub enum ReleaseState<Fetched> {
     Due(DueRelease<Fetched>),
     /// All checks passed, and the intent must be logged.
     Intended(IntendedRelease),
+    /// The request has no records, and the intent that clears its denial must be logged.
+    Denying(Box<ClearedDenial>),
     /// The values are being computed.
     Sealing(SealingRelease),
     /// The partials are being sent to the leader.
@@ -191,6 +195,11 @@ pub enum ReleaseEvent {
         /// See [`IntendedRelease::register`].
         register: Option<Digest>,
     },
+    /// The request has no records, and all checks of its denial passed.
+    Denied(Box<ClearedDenial>),
+    /// The denial needs nothing more from this member: its intent is logged, or the request has
+    /// ended.
+    DenialSettled,
     /// The intent was posted.
     IntentPosted,
     /// The leader refused the intent, most likely because of a freeze.
@@ -317,6 +326,20 @@ impl<Fetched: Default> ReleaseState<Fetched> {
             },
             Self::Due(due) => due.apply_event(event),
             Self::Intended(intended) => intended.apply_event(event),
+            Self::Denying(denial) => match event {
+                ReleaseEvent::Woken { end: None, .. } => {
+                    (Some(Self::Denying(denial)), Some(ReleaseAction::FindLeaf))
+                }
+                ReleaseEvent::Woken { .. } | ReleaseEvent::DenialSettled => (None, None),
+                ReleaseEvent::LeaderChanged { is_over, .. } => {
+                    ((!is_over).then(Self::default), None)
+                }
+                ReleaseEvent::IntentRefused
+                | ReleaseEvent::Interrupted
+                | ReleaseEvent::TakenBack
+                | ReleaseEvent::Destroyed(DestroyedSecret::Log) => (Some(Self::default()), None),
+                _ => (Some(Self::Denying(denial)), None),
+            },
             Self::Sealing(sealing) => sealing.apply_event(event),
             Self::Sealed(outbox) => outbox.apply_event(event),
             Self::Delivered(outbox) => outbox.apply_event_after_delivery(event),
@@ -355,6 +378,17 @@ impl<Fetched: Default> ReleaseState<Fetched> {
         match self {
             Self::Intended(intended) => Some(&intended.approvable),
             _ => None,
+        }
+    }
+
+    /// Returns the share of the budgets that a release or a denial takes while its intent is being
+    /// logged: the passed check, and the number of records.
+    pub fn posted(&self) -> Option<(&PolicyPassed, u32)> {
+        match self {
+            Self::Denying(denial) => Some((denial.policy(), 0)),
+            _ => self
+                .approvable()
+                .map(|release| (release.policy(), release.intent().count)),
         }
     }
 
@@ -408,7 +442,12 @@ impl<Fetched: Default> DueRelease<Fetched> {
             ReleaseEvent::Woken {
                 end: Some(RequestEnd::Acknowledged),
                 ..
-            } => return (None, None),
+            }
+            | ReleaseEvent::DenialSettled => return (None, None),
+            ReleaseEvent::Denied(denial) => {
+                let state = ReleaseState::Denying(denial);
+                return (Some(state), Some(ReleaseAction::PostIntent));
+            }
             ReleaseEvent::LeaderChanged {
                 is_over,
                 is_doubtful,

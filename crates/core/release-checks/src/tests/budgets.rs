@@ -107,7 +107,7 @@ fn a_posted_release_counts_only_against_its_own_authority() {
         let posted = world.approvable(&other, own_seat()).unwrap();
 
         let checked = late.policy().check_budget_with_posted(
-            std::iter::once(&posted),
+            std::iter::once((posted.policy(), posted.intent().count)),
             &world.trust,
             &world.follower,
             late.quorum(),

@@ -12,6 +12,7 @@ mod case;
 mod closing;
 mod confirmed;
 mod continuation;
+mod denials;
 mod dispute;
 mod ended_requests;
 mod erasure;

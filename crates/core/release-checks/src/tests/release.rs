@@ -484,7 +484,7 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     let posted = world.approvable(&second, seat).unwrap();
     let late = world.approvable(&third, seat).unwrap();
     let beside = |now| {
-        let posted = std::iter::once(&posted);
+        let posted = std::iter::once((posted.policy(), posted.intent().count));
         late.policy().check_budget_with_posted(
             posted,
             &world.trust,
@@ -518,8 +518,8 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
 
     let posted = world.approvable(&first, seat).unwrap();
     let late = world.approvable(&second, seat).unwrap();
-    let beside = |world: &World, other| {
-        let posted = std::iter::once(other);
+    let beside = |world: &World, other: &crate::ApprovableRelease| {
+        let posted = std::iter::once((other.policy(), other.intent().count));
         late.policy().check_budget_with_posted(
             posted,
             &world.trust,

@@ -155,7 +155,7 @@ impl<'a> LeaderConnection<'a> {
         *self.log = run_blocking_in_place(|| {
             advanced.persist_with(|follower| keystore.persist_step(jurisdiction, follower, &leaves))
         })??;
-        releases.note_taken_back(&leaves);
+        releases.note_taken_back(self.log(), &leaves);
         orders.forget_ended(self.log());
         orders.note_overtaken(self.log(), &leaves);
 

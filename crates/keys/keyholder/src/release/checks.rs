@@ -4,10 +4,12 @@
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::ReadPart;
+use bailiwick_api::request::ReadRequest;
 use bailiwick_calls::calls::{self, VaultRefusal};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::RosterReference;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::evidence::{Evidence, PartPage};
 use bailiwick_envelope::extensions::{RequestExtensions, RequestProperties};
@@ -17,7 +19,9 @@ use bailiwick_release_checks::checks::{
     DoubtfulRecords, LabelRefusal, LabelVerifier, LoggedRequest, NotFrozen, OwnReviewerApproved,
     PolicyPassed, QuorumCertificate, TouchedPartitions, VerifiedLabels, VerifiedSelection,
 };
-use bailiwick_release_checks::{Checks, ReleaseEvent, ReleaseRefusal};
+use bailiwick_release_checks::{
+    Checks, ClearedDenial, DenialChecks, ReleaseEvent, ReleaseRefusal, RequestHistory,
+};
 use bailiwick_types::RequestId;
 
 use super::basis::ReleaseBasis;
@@ -143,7 +147,7 @@ impl Releases {
     }
 
     /// Runs checks 1 to 7 of docs/explanation/cryptography.md section 8, and prepares the intent to
-    /// release.
+    /// release. A request without records needs only checks 1 to 5.
     async fn check_against_basis(
         &mut self,
         connection: &mut LeaderConnection<'_>,
@@ -153,6 +157,16 @@ impl Releases {
         due: &mut ReleaseToCheck,
         basis: ReleaseBasis,
     ) -> Result<ReleaseEvent, StepError> {
+        let history = connection.log().facts().request(request);
+        let is_denial = history.is_some_and(RequestHistory::has_selected_nothing);
+        // No check follows a denial's leaf, so its approvals must already be cosigned.
+        if is_denial && !basis.is_cosigned {
+            return Ok(ReleaseEvent::RefusedAhead);
+        }
+        if is_denial && self.has_ended(&connection.link, request).await? {
+            return Ok(ReleaseEvent::DenialSettled);
+        }
+
         let (checkpoint, (selection, rosters)) = (basis.checkpoint, basis.approved);
         let inputs = self
             .cached_or_fetched_inputs(connection, request, due)
@@ -221,11 +235,24 @@ impl Releases {
 
         // Include this approver's other pending releases, whose intents have been sent to the
         // leader but are not counted in any budget yet.
-        let posted = self.states.values().filter_map(Release::approvable);
+        let posted = self.states.values().filter_map(Release::posted);
         policy
             .check_budget_with_posted(posted, &self.member.trust, follower, &quorum, now)
             .map_err(refusal_error)?;
         due.note_room();
+
+        if is_denial {
+            let checks = DenialChecks {
+                request: &logged,
+                quorum: &quorum,
+                not_frozen: &not_frozen,
+                own_reviewer: &own_reviewer,
+                policy: &policy,
+            };
+            let keys = self.member.approver.keys.lock().await;
+            let denial = ClearedDenial::new(checks, &keys).map_err(refusal_error)?;
+            return Ok(ReleaseEvent::Denied(Box::new(denial)));
+        }
 
         let touched =
             TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refusal_error)?;
@@ -301,6 +328,19 @@ impl Releases {
             approvable: Box::new(approvable),
             register,
         })
+    }
+
+    /// Returns whether the leader says that a request has ended. No leaf says so when other
+    /// approvers have cleared its denial.
+    async fn has_ended(&self, link: &Link, request: RequestId) -> Result<bool, LinkError> {
+        let read = ReadRequest {
+            shard: self.member.shard,
+            request,
+            unless: None,
+            wait_ms: 0,
+        };
+        let view: RequestView = link.call(calls::READ_REQUEST, &read).await?;
+        Ok(view.state.is_end())
     }
 
     /// Reads a request's extensions. The release is postponed while the leader withholds them, or

@@ -14,10 +14,11 @@ use bailiwick_calls::calls;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::JurisdictionGauge;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_release_checks::second_looks::next_to_count;
 use bailiwick_release_checks::{
-    ApprovableRelease, DestroyedSecret, DueRelease, LogFollower, ReleaseAction, ReleaseEvent,
-    ReleaseNews, ReleaseRefusal, ReleaseState, RequestEnd,
+    DestroyedSecret, DueRelease, LogFollower, ReleaseAction, ReleaseEvent, ReleaseNews,
+    ReleaseRefusal, ReleaseState, RequestEnd,
 };
 use bailiwick_types::{RequestId, Timestamp};
 use tokio::task::{JoinError, JoinSet};
@@ -133,13 +134,22 @@ impl Releases {
     }
 
     /// Restarts the checks and the release of every request for which these leaves take back a
-    /// decision.
-    pub(crate) fn note_taken_back(&mut self, leaves: &[OpenedLeaf]) {
+    /// decision. A denial that this approver has logged is queued again, because that leaf no longer
+    /// counts.
+    pub(crate) fn note_taken_back(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
         for leaf in leaves {
             if let LeafContent::SecondLook(look) = &leaf.content
                 && look.takes_back()
             {
-                self.pass_release_event(look.statement.request, ReleaseEvent::TakenBack);
+                let request = look.statement.request;
+                self.pass_release_event(request, ReleaseEvent::TakenBack);
+                let is_denied = follower.facts().request(request).is_some_and(|history| {
+                    history.has_selected_nothing()
+                        && history.releases_of(self.member.seat).next().is_some()
+                });
+                if is_denied {
+                    self.note_approved(request);
+                }
             }
         }
     }
@@ -345,8 +355,17 @@ impl Releases {
                     .await?
             }
             (ReleaseAction::PostIntent, Some(Release::Intended(intended))) => {
-                self.post_intent(connection, &intended.approvable);
+                self.post_intent(connection, *intended.approvable.intent());
                 ReleaseEvent::IntentPosted
+            }
+            (ReleaseAction::PostIntent, Some(Release::Denying(denial))) => {
+                self.post_intent(connection, *denial.intent());
+                ReleaseEvent::IntentPosted
+            }
+            (ReleaseAction::FindLeaf, Some(Release::Denying(denial)))
+                if denial.is_logged(connection.log()) =>
+            {
+                ReleaseEvent::DenialSettled
             }
             (ReleaseAction::FindLeaf, Some(Release::Intended(intended))) => {
                 self.find_leaf(connection, &intended.approvable)?
@@ -370,8 +389,8 @@ impl Releases {
                 self.report_release_news(request, &news);
                 return Ok(None);
             }
-            // These cannot occur, because the state machine returns each action only with the
-            // matching state.
+            // A denial waits for its leaf. The others cannot occur, because the state machine
+            // returns each action only with the matching state.
             (
                 ReleaseAction::Check
                 | ReleaseAction::PostIntent
@@ -470,12 +489,12 @@ impl Releases {
     /// Posts the release leaf, which must be logged before any share is sent. It does not wait for
     /// the answer, because the leaf arrives through the log, which the approver must keep
     /// cosigning. Posting the same intent again gives the same leaf.
-    fn post_intent(&self, connection: &mut LeaderConnection<'_>, approvable: &ApprovableRelease) {
+    fn post_intent(&self, connection: &mut LeaderConnection<'_>, intent: ReleaseIntent) {
         let link = connection.link.clone_without_stream();
-        let request = approvable.request().id();
+        let request = intent.request;
         let message = AppendRelease {
             shard: self.member.shard,
-            answer: MemberAnswer::Release(*approvable.intent()),
+            answer: MemberAnswer::Release(intent),
         };
         connection.posted.spawn(async move {
             let posted: Result<MemberAnswered, LinkError> =

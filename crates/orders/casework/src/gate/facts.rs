@@ -9,12 +9,11 @@ use std::collections::BTreeSet;
 
 use bailiwick_answer::order::{Outline, Part, Status};
 use bailiwick_client::related::was_answered;
-use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::lead::Leads;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
 
 use crate::correspondence::coverage::{OtherParts, classify};
 use crate::same_case::{is_ended, is_refused_by_panel};
@@ -157,24 +156,12 @@ impl Facts {
         })
     }
 
-    /// Returns whether a request has come as far as a denial would have to: only its reviewers
-    /// remained, and they have approved too if the rules call for the rights panel.
+    /// Returns whether a quorum of each committee's approvers has released a request, or has cleared
+    /// its denial.
     fn is_cleared(&self, view: &RequestView) -> bool {
-        let assessments = || view.case.iter().flat_map(|case| &case.assessments);
-        let calls_panel =
-            |said: &Assessment| matches!(said.disposition, AssessedDisposition::Escalate { .. });
-        match self.part(view).map(|part| part.stage) {
-            Some(Stage::Denial | Stage::Uncompared | Stage::Released) => true,
-            _ if view.selection.count == 0 => false,
-            _ if view.state.may_release() || !view.releases.is_empty() => true,
-            _ if view.state == RequestState::InReview => !assessments().any(calls_panel),
-            _ if view.state.is_pending() && view.state != RequestState::Escalated => false,
-            // A reviewer has objected, or the request has ended, after it had passed the rules.
-            _ => {
-                view.case.iter().any(|case| case.terms.is_some())
-                    && assessments().all(|said| said.disposition == AssessedDisposition::Review)
-            }
-        }
+        let is_denied =
+            |part: PartStanding| matches!(part.stage, Stage::Denial | Stage::Uncompared);
+        is_released(view) || self.part(view).is_some_and(is_denied)
     }
 
     /// Returns the lead for which the order waits before the authority may hear about a search or a

@@ -368,4 +368,7 @@ features! {
     DatedUndoings = 23,
     /// A hold keeps its records, and their keys, while it waits for its reviewers.
     WaitingHolds = 23,
+    /// An authority's request that selects no records goes to the reviewers, and ends once a quorum
+    /// of each committee's approvers has cleared its denial.
+    ReviewedDenials = 23,
 }

@@ -147,6 +147,13 @@ pub(super) fn request_view(
         awaited.push(Awaited::Secrecy(until));
     }
 
+    // The releases that clear a denial disclose nothing, and no reader may take them for records.
+    let releases = if row.is_empty() {
+        Vec::new()
+    } else {
+        row.releases.clone()
+    };
+
     Ok(RequestView {
         id,
         state: row.state,
@@ -161,7 +168,7 @@ pub(super) fn request_view(
             .into_iter()
             .map(|decision| decision.approval)
             .collect(),
-        releases: row.releases,
+        releases,
         member_refusals: row
             .member_refusals
             .into_iter()

@@ -504,7 +504,7 @@ fn implied_events(
     let is_disclosed = state.is_disclosed() && !is_search;
     let has_searched = is_search && (state.is_disclosed() || was(Event::NoData));
     let mut events = vec![Event::Received];
-    let approved = state.may_release() || state.is_disclosed();
+    let approved = (state.may_release() || state.is_disclosed()) && !row.is_empty();
     let authenticated_states = [State::HeldForAuthority, State::Escalated, State::InReview];
 
     let mut add_if = |holds: bool, event: Event| {

@@ -48,7 +48,7 @@ pub(crate) fn log_answer(
     manifest: Digest,
 ) -> Result<Outcome, Stop> {
     let row = load_for_recipient(machine, request)?;
-    if row.releases.is_empty() {
+    if !row.has_released_records() {
         let state = row.state_at(machine.stamp);
         return Err(RequestRejection::State { state }.into());
     }

@@ -1,9 +1,10 @@
 //! Begins and ends a request that selects no records. "No data" also tells an authority something
-//! about a user, so an order's empty request stays open until it has passed the same checks as one
-//! with records. It is never approved, so nothing is released for it.
+//! about a user, so an authority's empty request takes the same way as one with records. Reviewers
+//! approve it, and each approver clears its denial by logging a release of no records.
 
 use bailiwick_envelope::approval::{Approval, RefusalCode};
 use bailiwick_envelope::signers::Right;
+use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_policy::lifecycle::{Event, first_state};
 use bailiwick_types::RequestState;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -11,7 +12,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use super::decisions::demands_ticket;
 use crate::administration::root::root;
 use crate::cases::case_row::CaseRow;
-use crate::compat::Feature;
+use crate::compat::{Feature, has_feature};
 use crate::keys::certificates::{certificate_number, first_period};
 use crate::keys::rosters;
 use crate::machine::{Machine, Stop};
@@ -53,6 +54,17 @@ pub(super) fn begin(
     Ok(())
 }
 
+/// Returns whether an empty request needs the reviewers' approvals and the approvers' releases. A
+/// drill or a user's request for their own data tells no authority anything. The approvers check
+/// that a ticket names its order's instrument.
+pub(super) fn is_reviewed(store: &dyn ReadStore, case: &CaseRow) -> Result<bool, StoreError> {
+    let is_of_authority = case
+        .ticket
+        .as_ref()
+        .is_some_and(OrderTicket::is_of_authority);
+    Ok(is_of_authority && has_feature(store, Feature::ReviewedDenials)?)
+}
+
 /// Returns one period of the order's certificate, or none if the request ended at its entry.
 pub(super) fn certificates(
     store: &dyn ReadStore,
@@ -66,8 +78,8 @@ pub(super) fn certificates(
 }
 
 /// Checks that the approvers' trust files still give an approval's key to a reviewer, and that this
-/// person has no other part in the request. With records, the approvers check that before they
-/// release.
+/// person has no other part in the request. The approvers check that too, but only before they
+/// release, and some empty requests end without a release.
 pub(super) fn check_approval(
     store: &dyn ReadStore,
     row: &RequestRow,
@@ -103,11 +115,15 @@ pub(super) fn check_approval(
 /// refused, because `no-data` would deny that they exist. Nobody has refused its order, so no
 /// refusal is logged.
 pub(super) fn end(store: &dyn ReadStore, row: &mut RequestRow) -> Result<(), StoreError> {
-    if store.get(UNSEARCHABLE, &row.request.id().0)?.is_some() {
-        row.apply_event(Event::Refused);
+    let is_unsearchable = store.get(UNSEARCHABLE, &row.request.id().0)?.is_some();
+    row.apply_event(match (is_unsearchable, row.state.is_pending()) {
+        (true, true) => Event::Refused,
+        (true, false) => Event::UnsearchableByQuorum,
+        (false, true) => Event::NothingFound,
+        (false, false) => Event::DeniedByQuorum,
+    });
+    if is_unsearchable {
         row.refusal = Some(RefusalCode::InsufficientInformation);
-    } else {
-        row.apply_event(Event::NothingFound);
     }
     Ok(())
 }

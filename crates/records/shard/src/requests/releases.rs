@@ -9,7 +9,7 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::{RequestState, Role, Slot, Timestamp};
 
 use super::decisions::{highest_threshold, involved_certificates, is_blocked};
-use super::{load_now, save};
+use super::{empty, load_now, save};
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
@@ -48,7 +48,11 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
 
     let leaf_index = machine.log(LeafContent::Release(intent))?;
     row.releases.push((role, slot, leaf_index));
-    follow_answers(&mut row, &certificates, tally::is_open(machine.reader())?);
+    if row.is_empty() && is_released_by_quorum(&row, &certificates) {
+        empty::end(machine.reader(), &mut row)?;
+    } else {
+        follow_answers(&mut row, &certificates, tally::is_open(machine.reader())?);
+    }
     save(machine, &row)?;
 
     let state = row.state;
@@ -58,12 +62,6 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
 /// Updates an approved request's state from its members' releases and refusals. `may_fail` is false
 /// where a stored command predates the state `Failed`.
 pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], may_fail: bool) {
-    let released = |role: Role| {
-        row.releases
-            .iter()
-            .filter(|(seat_role, _, _)| *seat_role == role)
-            .count()
-    };
     let refused = |role: Role| {
         // A member that has released since it refused has changed its answer.
         let has_released = |known: &MemberRefusal| {
@@ -78,19 +76,28 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
             .count()
     };
 
-    let has_quorum = |role| released(role) >= highest_threshold(certificates, role);
     let lacks_members = |role| is_blocked(certificates, role, refused(role));
-    let event = if Role::ALL.into_iter().all(has_quorum) {
+    let event = if is_released_by_quorum(row, certificates) {
         Event::ReleasedByQuorum
     } else if may_fail && Role::ALL.into_iter().any(lacks_members) {
         Event::ReleaseRefused
-    } else if !row.releases.is_empty() {
+    } else if row.has_released_records() {
         Event::Released
     } else {
         return;
     };
 
     row.apply_event(event);
+}
+
+fn is_released_by_quorum(row: &RequestRow, certificates: &[PeriodRow]) -> bool {
+    Role::ALL.into_iter().all(|role| {
+        let released = row
+            .releases
+            .iter()
+            .filter(|(seat_role, _, _)| *seat_role == role);
+        released.count() >= highest_threshold(certificates, role)
+    })
 }
 
 /// Checks that the request is approved and has neither been recalled nor lapsed. A disclosed

@@ -191,7 +191,8 @@ pub(crate) fn advance(
         wait_on(machine, case, &certificates)?;
     }
 
-    let (event, refusal) = review_event(row, case, &certificates, machine.stamp);
+    let ends_unreleased = row.is_empty() && !empty::is_reviewed(machine.reader(), case)?;
+    let (event, refusal) = review_event(row, case, &certificates, ends_unreleased, machine.stamp);
     if event == Event::NothingFound {
         return empty::end(machine.reader(), row);
     }
@@ -311,10 +312,13 @@ fn any_role_is_blocked(
 
 /// Derives the next event in a pending request's life cycle from all its assessments, statements
 /// and decisions. Returns the first event that applies and, for a refusal, its code.
+///
+/// `ends_unreleased` is true for an empty request that [is not reviewed](empty::is_reviewed).
 fn review_event(
     row: &RequestRow,
     case: &CaseRow,
     certificates: &[PeriodRow],
+    ends_unreleased: bool,
     now: Timestamp,
 ) -> (Event, Option<RefusalCode>) {
     let refuses = |a: &Assessment| matches!(a.disposition, Says::Refuse { .. });
@@ -365,10 +369,10 @@ fn review_event(
 
     // Without reviewers, a denial would tell the panel's cases apart: only those with records could
     // still be refused.
-    let needs_reviewers = !row.is_empty() || case.panel_cleared;
+    let needs_reviewers = !ends_unreleased || case.panel_cleared;
 
-    // Approvers check a release once more, but not a denial. A quorum must therefore have read the
-    // latest statements and the panel's votes, see no obstacle, and demand no more than was done.
+    // Approvers check a request once more before they release. If no release follows, a quorum must
+    // have read the latest statements and votes, see no obstacle, and demand no more than was done.
     let pending_assessors = case.pending_assessors(row.state);
     let agrees = |a: &Assessment| {
         let is_met =
@@ -389,7 +393,7 @@ fn review_event(
         Event::ApprovalsMissing
     } else if case.holds_release(now) {
         Event::AuthorityAwaited
-    } else if !row.is_empty() {
+    } else if !ends_unreleased {
         Event::Approved
     } else if !has_lapsed && every_role_has_quorum(case, certificates, &agrees) {
         Event::NothingFound

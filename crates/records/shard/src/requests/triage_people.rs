@@ -22,7 +22,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestState, Timestamp};
 
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
-use super::{endings, intake_notes, recall, triage_row, unanswered};
+use super::{empty, endings, intake_notes, recall, triage_row, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
@@ -195,7 +195,7 @@ fn is_comparison(machine: &Machine<'_>, row: &RequestRow, by: &Name) -> Result<b
         return machine.has(Feature::SecondTranscription);
     }
     Ok(row.is_empty()
-        && (row.state.is_pending() || row.state == RequestState::Refused)
+        && (row.state.is_open() || row.state == RequestState::Refused)
         && *by != row.request.entered_by
         && machine.has(Feature::OpenEmptyRequests)?)
 }
@@ -651,7 +651,7 @@ pub(crate) fn is_notice_owed(store: &dyn ReadStore, row: &RequestRow) -> Result<
     }
     let is_settled =
         triage_row::load(store, &row.request.id())?.is_none_or(|case| case.is_notice_settled());
-    Ok(!is_settled && (row.state.is_disclosed() || !row.releases.is_empty()))
+    Ok(!is_settled && (row.state.is_disclosed() || row.has_released_records()))
 }
 
 /// Returns whether a request has releases but no acknowledged delivery, or was recalled after a
@@ -659,7 +659,7 @@ pub(crate) fn is_notice_owed(store: &dyn ReadStore, row: &RequestRow) -> Result<
 fn awaits_notice(row: &RequestRow, case: &CaseRow) -> bool {
     let released = match row.state {
         RequestState::Disclosed => true,
-        RequestState::Recalled => !row.releases.is_empty(),
+        RequestState::Recalled => row.has_released_records(),
         _ => false,
     };
     released && !case.is_notice_settled()
@@ -736,7 +736,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
         _ if case.panel.len() - against >= needed => {
             case.panel_cleared = true;
             // No release will follow, so the approvers check the votes by their trust files now.
-            if row.is_empty() {
+            if row.is_empty() && !empty::is_reviewed(machine.reader(), &case)? {
                 case.ask_again();
             }
             advance(machine, &mut row, &mut case)?;

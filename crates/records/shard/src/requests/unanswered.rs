@@ -29,7 +29,7 @@ use crate::state::tables::{OPEN_REQUESTS, ORDERS, REQUESTS};
 /// disclosed.
 pub(crate) fn is_unanswered(machine: &Machine<'_>, row: &RequestRow) -> Result<bool, StoreError> {
     let state = row.state_at(machine.stamp);
-    let was_released = row.state == RequestState::Recalled && !row.releases.is_empty();
+    let was_released = row.state == RequestState::Recalled && row.has_released_records();
     let has_ended_unanswered = match row.request.purpose {
         Purpose::Search => state.is_end() || state.is_disclosed(),
         Purpose::Identify | Purpose::History => state.is_end() && !was_released,

@@ -333,6 +333,12 @@ impl RequestRow {
         self.selection.count == 0
     }
 
+    /// Returns whether an approver has released records. The releases of an empty request only
+    /// clear its denial.
+    pub(crate) fn has_released_records(&self) -> bool {
+        !self.is_empty() && !self.releases.is_empty()
+    }
+
     /// Returns the request's state at `now`, which is `Lapsed` if it expired before disclosure.
     pub(crate) fn state_at(&self, now: Timestamp) -> RequestState {
         if now < self.request.not_after {

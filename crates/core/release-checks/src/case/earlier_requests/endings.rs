@@ -144,7 +144,7 @@ impl EarlierRequests {
             .filter(|(_, history)| {
                 history.refusal().is_none()
                     && history.recall().is_none()
-                    && history.releases().is_empty()
+                    && !history.has_released_records()
             })
             .map(|(id, _)| *id)
             .filter(|id| authority(*id).is_some_and(|own| Some(own) == authority(ended)))
