@@ -81,24 +81,35 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
     lines
 }
 
-/// Describes the authorities that a policy admits without naming them.
+/// Describes the authorities that a policy admits without naming them, and the states whose
+/// European orders it answers.
 fn admissions(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
-    policy
-        .reach()
-        .registered
-        .iter()
-        .map(|(forum, kinds)| {
-            let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+    let custody = policy.jurisdiction();
+    let reach = policy.reach();
+    let mut states_by_kinds: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for (forum, kinds) in &reach.registered {
+        let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+        let states = states_by_kinds.entry(kinds.join(", ")).or_default();
+        states.push(forum.as_str());
+    }
+
+    let european: Vec<&str> = reach.european.iter().map(Jurisdiction::as_str).collect();
+    states_by_kinds
+        .into_iter()
+        .map(|(kinds, states)| {
             format!(
-                "The policy of {} admits every authority of {forum} ({}) that is in \
+                "The policy of {custody} admits every authority of {} ({kinds}) that is in \
                  both organisations' registers.",
-                policy.jurisdiction(),
-                kinds.join(", ")
+                states.join(", ")
             )
         })
+        .chain((!european.is_empty()).then(|| {
+            let states = european.join(", ");
+            format!("The policy of {custody} answers the European orders of {states}.")
+        }))
         .collect()
 }
 

@@ -54,8 +54,8 @@ const OWN_KEYS: [&str; 9] = [
     "indexes_from",
 ];
 
-/// The setting that adds the policy of each other state whose orders a jurisdiction accepts.
-/// Approvers judge such an order under both policies.
+/// The setting with which 1.7.0 added the policies of the other states that a jurisdiction answers.
+/// They are now always listed.
 const FOREIGN_POLICIES: &str = "foreign_policies";
 
 /// Returns the text of the trust file. Its paths are those of an unpacked bundle.
@@ -81,16 +81,17 @@ pub(crate) fn trust_file(
         for (key, value) in general.chain(special.into_iter().flatten()) {
             if key == FOREIGN_POLICIES {
                 require!(
-                    value.is_boolean(),
-                    "settings: `{key}` must be true or false"
+                    *value == true || table["policies"] == policy_entries(rosters, served, false)?,
+                    "settings: remove `{key}`, because approvers always get the policies of the \
+                     states that {} answers; to refuse a state, remove it from that policy",
+                    served.code
                 );
-                table["policies"] = policy_entries(rosters, served, value.as_bool() == Some(true))?;
                 continue;
             }
 
             require!(
                 OWN_KEYS.contains(&key.as_str()),
-                "settings: unknown key `{key}`; expected a jurisdiction or one of {}, {FOREIGN_POLICIES}; or, outside \
+                "settings: unknown key `{key}`; expected a jurisdiction or one of {}; or, outside \
                  a jurisdiction, {BACKUP_KEY}, {}",
                 OWN_KEYS.join(", "),
                 SERVICE_KEYS.join(", ")
@@ -122,11 +123,12 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
 
     let expected = parse(&trust_file(rosters, &OwnFiles::default())?)?;
     let mut given = parse(text)?;
+    // A bundle of 1.7.0 may lack the other states' policies. Its approvers then refuse their orders.
     for (index, served) in rosters.provider.jurisdictions.iter().enumerate() {
         if let Some(policies) = given.pointer_mut(&format!("/jurisdictions/{index}/policies"))
-            && *policies == policy_entries(rosters, served, true)?
+            && *policies == policy_entries(rosters, served, false)?
         {
-            *policies = policy_entries(rosters, served, false)?;
+            *policies = policy_entries(rosters, served, true)?;
         }
     }
 
@@ -148,15 +150,11 @@ impl Bundle {
         let mut tables = Vec::new();
         for (served, section) in rosters.provider.jurisdictions.iter().zip(sections) {
             let generated = jurisdiction_section(rosters, served)?;
-            let mut table: Map<String, Value> = OWN_KEYS
+            let table: Map<String, Value> = OWN_KEYS
                 .into_iter()
                 .filter(|key| section.get(key) != generated.get(key))
                 .filter_map(|key| Some((key.to_owned(), section.get(key)?.clone())))
                 .collect();
-            if section.get("policies") != generated.get("policies") {
-                table.insert(FOREIGN_POLICIES.to_owned(), json!(true));
-            }
-
             tables.push((served.code.to_string(), table));
         }
 
@@ -305,7 +303,7 @@ fn jurisdiction_section(
         "jurisdiction": jurisdiction,
         "origin": format!("{}/{jurisdiction}", provider.trust_domain),
         "roster": {"workflow": committee_section(provider), "legal-review": committee_section(counsel)},
-        "policies": policy_entries(rosters, served, false)?,
+        "policies": policy_entries(rosters, served, true)?,
     });
     for (key, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
         table[key] = Value::Array(list);
@@ -327,7 +325,7 @@ fn jurisdiction_section(
 }
 
 /// Lists a jurisdiction's own policy, and optionally those of the other served states that it
-/// answers.
+/// answers. Approvers judge such a state's order under both policies.
 fn policy_entries(
     rosters: Rosters<'_>,
     served: &ServedJurisdiction,
@@ -335,7 +333,7 @@ fn policy_entries(
 ) -> Result<Value, CeremonyError> {
     let policy = served.parsed_policy()?;
     let foreign = rosters.provider.jurisdictions.iter().filter(|other| {
-        has_foreign && other.code != served.code && policy.reach().forums.contains(&other.code)
+        has_foreign && other.code != served.code && policy.reach().accepts(other.code, None)
     });
     let mut entries = Vec::new();
     for listed in std::iter::once(served).chain(foreign) {

@@ -51,14 +51,15 @@ impl EmergencyEvidence {
 
 /// Returns the instruments whose settings apply to an order that `forum` issued under `instrument`.
 /// A policy does not list another state's instruments, so all of its own apply to that state's
-/// orders.
+/// orders, unless it admits them as European orders.
 fn instruments_for<'a>(
     policy: &'a Policy,
     forum: Jurisdiction,
     instrument: &'a Name,
 ) -> impl Iterator<Item = &'a Instrument> + Clone {
+    let is_named = policy.sets_terms_for(forum, Some(instrument));
     let all = policy.law().into_iter().flat_map(|law| &law.instruments);
-    all.filter(move |(name, _)| policy.jurisdiction() != forum || *name == instrument)
+    all.filter(move |(name, _)| !is_named || *name == instrument)
         .map(|(_, instrument)| instrument)
 }
 

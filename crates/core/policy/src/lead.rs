@@ -42,7 +42,8 @@ impl<'a> Leads<'a> {
             let policy = self.policies.iter().find(|it| it.jurisdiction() == *place);
             let may_search = policy.is_none_or(|policy| {
                 searched.iter().all(|kind| {
-                    policy.allows_search(*kind) && policy.reach().forums.contains(&origin.forum)
+                    policy.allows_search(*kind)
+                        && policy.reach().accepts(origin.forum, origin.instrument)
                 })
             });
             let is_refusing = refusing.contains(place);

@@ -23,6 +23,7 @@ pub mod deadline;
 #[cfg(feature = "full")]
 pub mod difference;
 pub mod emergency;
+pub mod european;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;
@@ -49,6 +50,8 @@ pub mod replay;
 pub mod revision;
 pub mod rule;
 mod terms;
+#[cfg(feature = "full")]
+pub mod unanswerable;
 mod utc_offset;
 pub mod vocabulary;
 

@@ -85,7 +85,7 @@ impl<'a> Origin<'a> {
         let allows_kind = !is_for_last_address
             || custody.limits().last_address.is_some()
             || !custody.rules().contains(&RuleId::R17);
-        reach.forums.contains(&self.forum) && may_know_authority && allows_kind
+        reach.accepts(self.forum, self.instrument) && may_know_authority && allows_kind
     }
 }
 

@@ -4,6 +4,7 @@ use bailiwick_envelope::ticket::SUBJECT_ACCESS;
 use bailiwick_types::Jurisdiction;
 
 use crate::emergency::allows_victim_exception;
+use crate::european::forum_policy;
 use crate::findings::IntakeFindings;
 use crate::law::Safeguards;
 use crate::order::Order;
@@ -42,8 +43,8 @@ pub fn demanding_panel(
 ) -> Vec<Jurisdiction> {
     let waives = |policy: &Policy| allows_victim_exception(policy, order.forum, &order.instrument);
     let is_forum = |policy: &Policy| policy.jurisdiction() == order.forum;
-    let is_waived =
-        order.is_victim_emergency() && policies.iter().any(|it| is_forum(it) && waives(it));
+    let is_waived = order.is_victim_emergency()
+        && forum_policy(policies.iter().copied(), order.forum, Some(lead)).is_some_and(waives);
     let is_lawful_here = findings
         .dual_criminality
         .is_some_and(|found| !found.custody || !found.establishment);

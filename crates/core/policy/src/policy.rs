@@ -12,7 +12,7 @@
 //! [quorum]   workflow = 2              legal-review = 2
 //! [limits]   max_subjects = 5          max_window_minutes = 525600     max_records = 10000
 //! [reach]    forums = ["FR"]           authorities = ["tribunal-paris"]
-//!            registered = { FR = ["court", "prosecutor"] }
+//!            registered = { FR = ["court", "prosecutor"] }   european = ["NL"]
 //! [search]   kinds = ["phone", "ip"]   max_minutes = 10          max_people = 1
 //! ```
 //! Without `[search]`, an order must name accounts. The digest is `H("policy", the file's bytes)`.
@@ -27,6 +27,7 @@ use bailiwick_types::limits::{SCOPE_LINES, SELECTION_RECORDS, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Jurisdiction, Name, Role, Slot, Timestamp};
 use serde::Deserialize;
 
+use crate::european::check_european;
 use crate::law::{Instrument, Intake, Law, Notice, Preservation, Report, Retention, Safeguards};
 use crate::order::Order;
 use crate::rule::RuleId;
@@ -101,10 +102,14 @@ pub struct Limits {
 pub struct Reach {
     /// Forums whose orders reach this custody jurisdiction directly.
     pub forums: BTreeSet<Jurisdiction>,
+    /// States whose [European orders](crate::european) reach this jurisdiction directly. They need
+    /// no policy of their own.
+    #[serde(default)]
+    pub european: BTreeSet<Jurisdiction>,
     /// Authorities that may ask.
     pub authorities: BTreeSet<Name>,
     /// Forums whose orders are never answered, not even through mutual legal assistance. A forum in
-    /// neither list is referred to mutual legal assistance.
+    /// no list is referred to mutual legal assistance.
     #[serde(default)]
     pub never: BTreeSet<Jurisdiction>,
     /// For each state, the kinds of registered authority that may ask without being listed in
@@ -230,6 +235,7 @@ impl Policy {
 
         check_unverified(text, &file.unverified)?;
         let law = Law::from_sections(&mut file)?;
+        check_european(&file.reach, law.as_ref())?;
         if law.is_none() && !file.reach.registered.is_empty() {
             let reason =
                 "needs [instruments], without which no order is compared with the register";

@@ -199,6 +199,13 @@ impl PastRequest {
         self.request.forum
     }
 
+    /// Returns whether `policy` sets the terms of this request. That is the policy of its forum, or
+    /// that of its custody jurisdiction for a European order.
+    pub fn is_under(&self, policy: &Policy) -> bool {
+        [self.request.forum, self.request.jurisdiction].contains(&policy.jurisdiction())
+            && policy.sets_terms_for(self.request.forum, Some(&self.case.order.instrument))
+    }
+
     /// Returns the outcome that the file of past requests expects from the policy, such as
     /// `review`, if it gives one.
     pub fn expected(&self) -> Option<&str> {

@@ -41,7 +41,8 @@ use bailiwick_policy::order::{CURRENT_NUMBER_SLACK, Validator};
 use bailiwick_policy::panel::demanding_panel;
 use bailiwick_policy::vocabulary::{AuthorityStatus, Party, Priority};
 use bailiwick_policy::{
-    AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Register,
+    AuthorityEntry, Deadlines, IntakeFindings, Law, OfficerEntry, Order, OrderRefusal, Policy,
+    Register,
 };
 use bailiwick_types::seal::{Revocation, SealFailure};
 use bailiwick_types::{Category, Minute, Name, RequestId, SelectionId, Timestamp};
@@ -79,7 +80,9 @@ impl<'a> CaseSources<'a> {
         request: &DisclosureRequest,
         order: &Order,
     ) -> Option<(&'a Law, &'a CategoryTerms)> {
-        let policy = self.policies.get(request.forum)?;
+        let policy = self
+            .policies
+            .for_forum(request.forum, request.jurisdiction)?;
         let law = policy.law()?;
         let category = policy.category_of(request, Some(order));
         let terms = law.instruments.get(&order.instrument)?.terms(category)?;
@@ -515,6 +518,12 @@ impl CaseAssembly<'_> {
         })
     }
 
+    /// Returns the policy that defines the order's instrument.
+    fn forum_policy(&self, order: &Order) -> Option<&Policy> {
+        let policies = self.sources.policies;
+        policies.for_forum(order.forum, self.request.jurisdiction)
+    }
+
     /// Returns whether another jurisdiction's policy sends this request to the rights panel. Intake
     /// has all policies, and its word can only add the panel. In the authority's own state, which
     /// is normally the lead, the approver also checks the policies of which it has copies.
@@ -564,7 +573,7 @@ impl CaseAssembly<'_> {
         document: &OrderDocument,
         order: &Order,
     ) -> Result<Option<OrderEvidence>, SealFailure> {
-        let policy = self.sources.policies.get(order.forum);
+        let policy = self.forum_policy(order);
         let Some(instrument) =
             policy.and_then(|policy| policy.law()?.instruments.get(&order.instrument))
         else {
@@ -920,7 +929,7 @@ impl CaseAssembly<'_> {
         if let Some(until) = order.gag_until {
             return Some(NoticeFact::Gagged { until });
         }
-        let policy = self.sources.policies.get(order.forum)?;
+        let policy = self.forum_policy(order)?;
         Some(match policy.law()?.informs(&order.instrument) {
             Party::Provider => NoticeFact::ProviderInforms,
             Party::IssuingAuthority => NoticeFact::AuthorityInforms,

@@ -52,11 +52,13 @@ use bailiwick_envelope::certificate::{CertificateError, Committee, TrustRoster};
 use bailiwick_envelope::continuation::{Continuation, LogBefore};
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::people::{Caseworker, PanelKey, PanelMember};
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::signers::Signers;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_envelope::theft::{DeclaredTheft, Theft};
 use bailiwick_envelope::{EncapsulationKey, IdentityKey};
+use bailiwick_policy::european::forum_policy;
 use bailiwick_policy::{Policy, RecipientFact, describe_toml_error};
 use bailiwick_tlog::NoteVerifier;
 use bailiwick_types::{Digest, Jurisdiction, Name, Role, Slot};
@@ -187,6 +189,16 @@ impl TrustFile {
             }
         }
 
+        let states_with_policy: BTreeSet<Jurisdiction> = jurisdictions
+            .values()
+            .flat_map(|trust| &trust.policies)
+            .map(|reference| reference.jurisdiction)
+            .chain(jurisdictions.keys().copied())
+            .collect();
+        for trust in jurisdictions.values_mut() {
+            trust.states_with_policy.clone_from(&states_with_policy);
+        }
+
         Ok(Self {
             jurisdictions,
             passkeys: public_keys::check(text)?,
@@ -245,6 +257,8 @@ pub struct JurisdictionTrust {
     pub(crate) retired_edges: BTreeSet<Name>,
     pub(crate) edge_thefts: Vec<Theft>,
     pub(crate) policies: Vec<PolicyReference>,
+    /// The states that have a section or a policy anywhere in the trust file.
+    pub(crate) states_with_policy: BTreeSet<Jurisdiction>,
     pub(crate) register: Option<String>,
     pub(crate) panel: Vec<PanelMember>,
     pub(crate) panel_key: Option<PanelKey>,
@@ -477,6 +491,8 @@ pub enum PolicyCopyError {
 #[derive(Clone, Debug, Default)]
 pub struct PolicyCopies {
     policies: BTreeMap<Jurisdiction, Policy>,
+    /// The states that have a policy of their own, whether or not there is a copy here.
+    states_with_policy: BTreeSet<Jurisdiction>,
 }
 
 impl PolicyCopies {
@@ -504,12 +520,37 @@ impl PolicyCopies {
             copies.insert(jurisdiction, policy);
         }
 
-        Ok(Self { policies: copies })
+        Ok(Self {
+            policies: copies,
+            states_with_policy: trust.states_with_policy.clone(),
+        })
     }
 
     /// Returns the approver's copy of a jurisdiction's policy, if it has one.
     pub fn get(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies.get(&jurisdiction)
+    }
+
+    /// Returns the policy that defines the instruments of `forum`, for a request in `custody`. That
+    /// is the forum's own policy. If it has none, and `custody` admits its European orders, it is
+    /// the policy of `custody`.
+    ///
+    /// # Security
+    /// The approver's own trust file says whether a state has a policy, and never the request. If
+    /// the file knows that state but lists no copy for this jurisdiction, there is no result.
+    pub fn for_forum(&self, forum: Jurisdiction, custody: Jurisdiction) -> Option<&Policy> {
+        let policy = forum_policy(self.policies.values(), forum, Some(custody))?;
+        (policy.jurisdiction() == forum || !self.states_with_policy.contains(&forum))
+            .then_some(policy)
+    }
+
+    /// Returns the policies of a request's custody jurisdiction and of its forum, as far as the
+    /// approver has them. They can be the same.
+    pub(crate) fn for_request(&self, request: &DisclosureRequest) -> impl Iterator<Item = &Policy> {
+        let custody = request.jurisdiction;
+        self.get(custody)
+            .into_iter()
+            .chain(self.for_forum(request.forum, custody))
     }
 
     /// Returns all of the approver's copies.

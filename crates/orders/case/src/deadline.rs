@@ -33,13 +33,14 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
     }
 
     let hours = policies
-        .filter(|policy| {
-            notes
-                .forum
-                .is_none_or(|forum| forum == policy.jurisdiction())
+        .flat_map(|policy| {
+            let instruments = policy.law().into_iter().flat_map(|law| &law.instruments);
+            instruments.filter(move |(name, _)| {
+                notes
+                    .forum
+                    .is_none_or(|forum| policy.sets_terms_for(forum, Some(name)))
+            })
         })
-        .filter_map(Policy::law)
-        .flat_map(|law| &law.instruments)
         .filter(|(name, _)| match &notes.instrument {
             Some(known) => known == *name,
             None => name.as_str() != DRILL,

@@ -54,7 +54,7 @@ const DAY: u64 = 86_400;
 pub struct Entry<'a> {
     /// The custody jurisdiction's policy.
     pub custody: &'a Policy,
-    /// The forum's policy.
+    /// The forum's policy, or the custody jurisdiction's if that stands in for it.
     pub forum: &'a Policy,
     /// The custody jurisdiction's pseudonym key.
     pub pseudonyms: &'a PseudonymKey,
@@ -319,7 +319,7 @@ impl Entry<'_> {
     /// allows no search, the request must be about accounts.
     pub(super) fn read(&self, ask: &EnterRequest) -> Result<Order, OrderRefusal> {
         let order = parse_order(&ask.package.order)?;
-        if order.forum != self.forum.jurisdiction() {
+        if !self.forum.sets_terms_for(order.forum, None) {
             let reason = "another forum's policy was taken";
             return Err(refuse(RefusalCode::ManifestErrors, "forum", reason));
         }

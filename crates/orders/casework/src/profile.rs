@@ -241,6 +241,38 @@ impl Profile {
         read_policy(&path, jurisdiction)
     }
 
+    /// Reads the policy that defines the instruments of `forum`, for a request in `custody`. That
+    /// is the forum's own policy. If it has none, it is the policy of `custody`, which must admit
+    /// the forum's European orders.
+    ///
+    /// # Errors
+    /// Returns a usage [`Failure`] if a file cannot be read, or no policy covers the forum.
+    pub fn forum_policy(
+        &self,
+        forum: Jurisdiction,
+        custody: Jurisdiction,
+    ) -> Result<Policy, Failure> {
+        let lacks_file = |folder: &PathBuf| !folder.join(format!("{forum}.toml")).exists();
+        if forum == custody || !self.policies.as_ref().is_some_and(lacks_file) {
+            return self.policy(forum, None);
+        }
+
+        let policy = self.policy(custody, None)?;
+        if policy.stands_in_for(forum) {
+            return Ok(policy);
+        }
+
+        Err(Failure::usage(
+            format!("{custody} cannot answer an order of {forum}"),
+            format!(
+                "you have no policy of {forum}, and the policy of {custody} does not answer it \
+                 without one (`reach.european`)"
+            ),
+            "check the order's state; if it is right, refer the authority to mutual legal \
+             assistance, or have the policy changed",
+        ))
+    }
+
     /// Returns an authority's display name for letters. A text that is not an id stays as it is.
     ///
     /// # Errors

@@ -68,7 +68,7 @@ pub fn search_places<'a>(
     policies
         .into_iter()
         .filter(|policy| has_identifiers && order.check_subjects(policy).is_ok())
-        .filter(|policy| policy.reach().forums.contains(&order.forum))
+        .filter(|policy| policy.reach().accepts(order.forum, Some(&order.instrument)))
         .map(Policy::jurisdiction)
         .collect()
 }

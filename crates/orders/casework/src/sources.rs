@@ -270,7 +270,8 @@ impl Sources<'_> {
             let has_records = standing.left_out().iter().any(|part| {
                 part.jurisdiction == jurisdiction && matches!(part.cause, Cause::Records)
             });
-            if !has_records && !policy.reach().forums.contains(&view.request.forum) {
+            let instrument = view.case.as_ref().map(|case| &case.ticket.instrument);
+            if !has_records && !policy.reach().accepts(view.request.forum, instrument) {
                 left_out.remove(&jurisdiction);
             }
         }

@@ -218,7 +218,8 @@ impl Desk {
         let ask = call.ask().ok_or_else(needs_one_body)?;
         let (order, _) = read_order(&ask.package)?;
         let divide = |count| {
-            let period = Period::of(&order, ask, &self.policies.get(&order.forum)?.policy)?;
+            let policy = self.forum_policy(order.forum, Some(call.jurisdiction))?;
+            let period = Period::of(&order, ask, policy)?;
             period.divide(count)
         };
 

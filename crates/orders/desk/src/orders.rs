@@ -59,10 +59,13 @@ pub(super) async fn policies(desk: Call<Desk>, _: Nothing) -> Result<PolicyList,
 }
 
 pub(super) async fn policy(desk: Call<Desk>, asked: OfJurisdiction) -> Result<PolicyText, Problem> {
-    let file = desk.policies.get(&asked.jurisdiction).ok_or_else(|| {
-        let reason = "the desk has no policy of it";
-        Problem::new(StatusCode::NOT_FOUND, "jurisdiction", "not_found", reason)
-    })?;
+    let file = desk
+        .forum_policy(asked.jurisdiction, None)
+        .and_then(|policy| desk.policies.get(&policy.jurisdiction()))
+        .ok_or_else(|| {
+            let reason = "the desk has no policy of it";
+            Problem::new(StatusCode::NOT_FOUND, "jurisdiction", "not_found", reason)
+        })?;
     let PolicyLine {
         jurisdiction,
         version,
@@ -178,8 +181,9 @@ impl Desk {
         let own =
             policy(jurisdiction).ok_or(missing("jurisdiction", "the desk has no policy of it"))?;
         let (order, is_signed) = read_package(&ask.package)?;
-        let forum =
-            policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
+        let forum = self
+            .forum_policy(order.forum, Some(jurisdiction))
+            .ok_or(missing("order.forum", "the desk has no policy of it"))?;
 
         let recipient = self
             .recipients

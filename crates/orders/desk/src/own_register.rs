@@ -13,6 +13,7 @@ use bailiwick_daemon::register_file;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_locks::lock;
+use bailiwick_policy::european::forum_policy;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Policy, Register};
 use bailiwick_service::http::{Call, Problem};
@@ -150,7 +151,7 @@ fn needs_logged_entry(entry: &AuthorityEntry, forum: &Policy, custody: &Policy) 
         .into_iter()
         .filter(|reach| !reach.authorities.contains(&entry.name))
         .peekable();
-    custody.reach().forums.contains(&entry.forum)
+    custody.reach().accepts(entry.forum, None)
         && unlisted.peek().is_some()
         && unlisted.all(|reach| reach.admits(&entry.name, entry.forum, entry.kind))
 }
@@ -158,6 +159,16 @@ fn needs_logged_entry(entry: &AuthorityEntry, forum: &Policy, custody: &Policy) 
 impl Desk {
     fn own_policy(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies.get(&jurisdiction).map(|file| &file.policy)
+    }
+
+    /// Returns the policy that defines the instruments of `forum`, for a request in `custody`.
+    pub(crate) fn forum_policy(
+        &self,
+        forum: Jurisdiction,
+        custody: Option<Jurisdiction>,
+    ) -> Option<&Policy> {
+        let policies = self.policies.values().map(|file| &file.policy);
+        forum_policy(policies, forum, custody)
     }
 
     /// Returns the jurisdictions whose approvers would refuse an authority only because its entry
@@ -169,7 +180,7 @@ impl Desk {
             .keys()
             .copied()
             .filter(|jurisdiction| {
-                self.own_policy(entry.forum)
+                self.forum_policy(entry.forum, Some(*jurisdiction))
                     .zip(self.own_policy(*jurisdiction))
                     .is_some_and(|(forum, custody)| needs_logged_entry(entry, forum, custody))
             })

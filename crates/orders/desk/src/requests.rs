@@ -91,12 +91,12 @@ pub(super) async fn queue(desk: Call<Desk>, part: QueuePart) -> Result<QueueRepl
     }
     let mut queue = queue_page(&desk.cluster, part, &[]).await?;
     for entry in &mut queue.requests {
-        let file = desk.policies.get(&entry.forum);
-        categorise(entry, file.map(|file| &file.policy));
+        let policy = desk.forum_policy(entry.forum, Some(entry.jurisdiction));
+        categorise(entry, policy);
     }
     categorise_last_addresses(&desk.cluster, &mut queue.requests, |entry| {
-        let file = desk.policies.get(&entry.forum);
-        file.is_some_and(|file| is_last_address_traffic(&file.policy))
+        desk.forum_policy(entry.forum, Some(entry.jurisdiction))
+            .is_some_and(is_last_address_traffic)
     })
     .await;
     Ok(queue)

@@ -349,7 +349,7 @@ fn checking() -> Routes {
         get(
             "/v1/policies/{jurisdiction}",
             "readPolicy",
-            "Read a policy.",
+            "Read a state's policy, or else one that admits its European orders.",
             orders::policy,
         ),
     ]

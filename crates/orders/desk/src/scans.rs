@@ -126,10 +126,11 @@ impl Desk {
         files: &[Vec<u8>],
     ) -> Result<bool, Problem> {
         let request = &entered.request;
-        let policy = |jurisdiction| self.policies.get(&jurisdiction).map(|file| &file.policy);
         let seals = counting_seals(
-            policy(request.forum),
-            policy(request.jurisdiction),
+            self.forum_policy(request.forum, Some(request.jurisdiction)),
+            self.policies
+                .get(&request.jurisdiction)
+                .map(|file| &file.policy),
             entered.ticket.as_ref(),
             self.register.get().authority(&request.authority),
         );
@@ -166,7 +167,9 @@ impl Desk {
             .as_ref()
             .filter(|ticket| ticket.signature.is_none());
         let instrument = unsigned.and_then(|ticket| {
-            let law = self.policies.get(&ticket.forum)?.policy.law()?;
+            let law = self
+                .forum_policy(ticket.forum, Some(entered.request.jurisdiction))?
+                .law()?;
             law.instruments.get(&ticket.instrument)
         });
         instrument.is_some_and(|instrument| instrument.accepts_call_backs)

@@ -3,7 +3,8 @@
 //!
 //! A rule about the order reads [`CaseFacts`], and fails if the verifier has none. A rule about the
 //! forum's law is not applicable under the policy of a different custody jurisdiction, because the
-//! forum's own policy is evaluated as well.
+//! forum's own policy is evaluated as well. A policy counts as the forum's for the
+//! [European orders](crate::european) that it admits.
 
 mod order;
 mod process;
@@ -34,6 +35,7 @@ pub(crate) struct Context<'a> {
     facts: &'a RequestFacts<'a>,
     category: DataCategory,
     instrument: Option<&'a Instrument>,
+    /// Whether the policy sets the terms of the order's instrument.
     is_forum: bool,
     /// Whether the order is an emergency about a victim, for which both policies make an exception.
     has_victim_exception: bool,
@@ -42,9 +44,9 @@ pub(crate) struct Context<'a> {
 impl<'a> Context<'a> {
     pub(crate) fn new(policy: &'a Policy, other: &Policy, facts: &'a RequestFacts<'a>) -> Self {
         let request = facts.request;
-        let is_forum = policy.jurisdiction() == request.forum;
         let order = facts.case.map(|case| &case.order);
         let named = order.map(|order| &order.instrument);
+        let is_forum = policy.sets_terms_for(request.forum, named);
         let instruments = policy.law().map(|law| &law.instruments);
 
         Self {

@@ -363,22 +363,28 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
 
 /// Checks R18: the forum may ask this custody jurisdiction directly. Otherwise it is referred to
 /// mutual legal assistance. The custody jurisdiction's policy decides this, and the forum's own
-/// policy can only restrict it further.
+/// policy can only restrict it further. A state in `reach.european` may send only European orders.
 pub(super) fn forum_reaches(context: &Context<'_>) -> Ruling {
     let policy = context.policy;
     let facts = context.facts;
     let request = facts.request;
-    let forums = &policy.reach().forums;
-    let evidence = format!("{} forums allowed", forums.len());
+    let reach = policy.reach();
+    let forums = reach.forums.union(&reach.european).count();
+    let evidence = format!("{forums} forums allowed");
+    let instrument = facts.case.map(|case| &case.order.instrument);
     let of_custody = policy.jurisdiction() == request.jurisdiction;
 
     let of_forum = policy.jurisdiction() == request.forum;
     let reason = if !of_custody && !of_forum {
         Reason::PolicyOfOtherState
-    } else if of_custody && policy.reach().never.contains(&request.forum) {
+    } else if of_custody && reach.never.contains(&request.forum) {
         Reason::ForumNeverAnswered
-    } else if of_custody && !forums.contains(&request.forum) {
+    } else if of_custody && !reach.accepts(request.forum, instrument) {
         Reason::ForumDoesNotReach
+    } else if of_custody && !reach.forums.contains(&request.forum) && !of_forum {
+        // Only the order shows whether its instrument is a European one.
+        context.case()?;
+        return passed(evidence);
     } else if policy.law().is_none() || !of_forum {
         return if of_custody {
             passed(evidence)

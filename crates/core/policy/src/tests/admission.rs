@@ -119,8 +119,9 @@ fn a_drill_cannot_ask_about_a_real_user() {
 }
 
 #[test]
-fn the_samples_explain_the_setting_and_leave_it_off() {
-    for (file, text) in SHIPPED {
+fn the_national_samples_explain_the_setting_and_leave_it_off() {
+    // The European sample cannot name the authorities of 26 states.
+    for (file, text) in SHIPPED.into_iter().filter(|(file, _)| *file != "Europe") {
         assert!(shipped(file).reach().registered.is_empty(), "{file}");
         let on = Policy::parse(&text.replace("# registered =", "registered =")).unwrap();
         assert!(

@@ -10,6 +10,7 @@ mod bad_input;
 mod boundaries;
 mod deadline;
 mod emergency;
+mod european;
 mod findings;
 mod lead;
 mod lifecycle;

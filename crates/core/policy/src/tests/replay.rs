@@ -15,10 +15,7 @@ fn the_shipped_policies_do_what_the_shipped_requests_expect() {
         let past = parse_past_requests(if name == "DE" { GERMAN } else { PAST }).unwrap();
         let policy = shipped(name);
         let mut count = 0;
-        for request in past
-            .iter()
-            .filter(|request| request.forum() == policy.jurisdiction())
-        {
+        for request in past.iter().filter(|request| request.is_under(&policy)) {
             let evaluation = request.evaluate(&policy);
             let is = evaluation.disposition().to_string();
             assert_eq!(

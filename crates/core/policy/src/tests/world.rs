@@ -32,7 +32,7 @@ pub(super) const HOUR: u64 = 3_600_000_000;
 pub(super) const DAY: u64 = 24 * HOUR;
 
 /// The sample policies for orders.
-pub(super) const SHIPPED: [(&str, &str); 8] = [
+pub(super) const SHIPPED: [(&str, &str); 9] = [
     ("EU", include_str!("../../../../../config/policies/EU.toml")),
     ("FR", include_str!("../../../../../config/policies/FR.toml")),
     ("US", include_str!("../../../../../config/policies/US.toml")),
@@ -41,6 +41,10 @@ pub(super) const SHIPPED: [(&str, &str); 8] = [
     ("IN", include_str!("../../../../../config/policies/IN.toml")),
     ("BR", include_str!("../../../../../config/policies/BR.toml")),
     ("DE", include_str!("../../../../../config/policies/DE.toml")),
+    (
+        "Europe",
+        include_str!("../../../../../config/policies/Europe.toml"),
+    ),
 ];
 
 pub(super) fn shipped(name: &str) -> Policy {

@@ -284,9 +284,9 @@ pub(super) fn review_quorum(
     sources: &CaseSources<'_>,
 ) -> ReviewQuorum {
     let largest_quorum = |role| {
-        let most = [request.jurisdiction, request.forum]
-            .into_iter()
-            .filter_map(|jurisdiction| sources.policies.get(jurisdiction))
+        let most = sources
+            .policies
+            .for_request(request)
             .map(|policy| policy.quorum().of(role))
             .max();
         most.filter(|most| *most > 2).unwrap_or(0)

@@ -20,10 +20,8 @@ impl CaseAssembly<'_> {
     /// Returns what the approver's copies of both policies accept in place of an officer's
     /// signature in an emergency.
     pub(super) fn emergency_evidence(&self, order: &Order) -> EmergencyEvidence {
-        let policies = self.sources.policies;
-        policies
-            .get(order.forum)
-            .zip(policies.get(self.request.jurisdiction))
+        self.forum_policy(order)
+            .zip(self.sources.policies.get(self.request.jurisdiction))
             .map(|(forum, custody)| {
                 EmergencyEvidence::under_both(forum, custody, &order.instrument)
             })

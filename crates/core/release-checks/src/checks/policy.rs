@@ -7,7 +7,7 @@ use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::{
-    DecisionFact, Disposition, Evaluation, InclusionFact, PolicyPins, RequestFacts, Stage,
+    DecisionFact, Disposition, Evaluation, InclusionFact, Policy, PolicyPins, RequestFacts, Stage,
     evaluate_beside,
 };
 use bailiwick_types::limits::STAMP_LEAD;
@@ -314,10 +314,7 @@ fn check_quorums(
             .iter()
             .filter(|decision| decision.seat.role == role)
             .count();
-        for jurisdiction in [request.jurisdiction, request.forum] {
-            let copy = policies
-                .get(jurisdiction)
-                .ok_or(PolicyRefusal::NoCopy(jurisdiction))?;
+        for copy in both_policies(policies, request)? {
             let needed = usize::from(copy.quorum().of(role));
             if counted < needed {
                 return Err(PolicyRefusal::TooFew {
@@ -354,9 +351,8 @@ fn check_second_look(
 /// Returns the larger of the two policies' quorums for the rights panel, or 0 if neither has a
 /// panel.
 pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest) -> u8 {
-    [request.jurisdiction, request.forum]
-        .into_iter()
-        .filter_map(|jurisdiction| policies.get(jurisdiction))
+    policies
+        .for_request(request)
         .filter_map(|copy| copy.quorum().rights_panel)
         .max()
         .unwrap_or(0)
@@ -396,16 +392,25 @@ pub(crate) fn policy_pins(
     policies: &PolicyCopies,
     request: &DisclosureRequest,
 ) -> Result<PolicyPins, PolicyRefusal> {
-    let digest = |jurisdiction: Jurisdiction| {
-        let copy = policies
-            .get(jurisdiction)
-            .ok_or(PolicyRefusal::NoCopy(jurisdiction))?;
-        Ok(copy.digest())
-    };
-    Ok(PolicyPins {
-        forum: digest(request.forum)?,
-        custody: digest(request.jurisdiction)?,
-    })
+    let [custody, forum] = both_policies(policies, request)?.map(Policy::digest);
+    Ok(PolicyPins { forum, custody })
+}
+
+/// Returns the policies of the custody jurisdiction and of the forum, which can be the same.
+fn both_policies<'a>(
+    policies: &'a PolicyCopies,
+    request: &DisclosureRequest,
+) -> Result<[&'a Policy; 2], PolicyRefusal> {
+    let custody = request.jurisdiction;
+    let forum = request.forum;
+    Ok([
+        policies
+            .get(custody)
+            .ok_or(PolicyRefusal::NoCopy(custody))?,
+        policies
+            .for_forum(forum, custody)
+            .ok_or(PolicyRefusal::NoCopy(forum))?,
+    ])
 }
 
 /// Evaluates every rule of the custody jurisdiction's policy and, if it differs, of the forum's.
@@ -413,15 +418,9 @@ pub(crate) fn evaluate_both(
     policies: &PolicyCopies,
     facts: &RequestFacts<'_>,
 ) -> Result<Vec<(Jurisdiction, Evaluation)>, PolicyRefusal> {
-    let custody = facts.request.jurisdiction;
-    let forum = facts.request.forum;
-    let copy = |jurisdiction| {
-        policies
-            .get(jurisdiction)
-            .ok_or(PolicyRefusal::NoCopy(jurisdiction))
-    };
-    let custody_policy = copy(custody)?;
-    let forum_policy = copy(forum)?;
+    let [custody_policy, forum_policy] = both_policies(policies, facts.request)?;
+    let custody = custody_policy.jurisdiction();
+    let forum = forum_policy.jurisdiction();
 
     let mut evaluations = vec![(
         custody,

@@ -7,6 +7,7 @@ mod emergencies;
 mod endings;
 mod endings_model;
 mod enforcing;
+mod european;
 mod last_address;
 mod lead;
 mod panel_refusals;

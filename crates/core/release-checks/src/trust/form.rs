@@ -142,6 +142,7 @@ impl JurisdictionTrust {
             voters: parse_voters(jurisdiction, form.voters)?,
             witnesses: form.witnesses,
             cosignatures: form.cosignatures,
+            states_with_policy: BTreeSet::new(),
             origin: form.origin,
             continues: form.continues,
             roster: form.roster,

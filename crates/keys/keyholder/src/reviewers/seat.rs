@@ -50,10 +50,13 @@ impl ReviewService {
     fn describe_place(&self, jurisdiction: Jurisdiction) -> Option<Place> {
         let trust = self.approver.jurisdiction_trust(jurisdiction).ok()?;
         let policies = &self.custodies.get(&jurisdiction)?.policies;
+        let european = policies.get(jurisdiction).map(|own| &own.reach().european);
         let forums = trust
             .policies()
             .iter()
-            .filter_map(|reference| policies.get(reference.jurisdiction));
+            .map(|reference| &reference.jurisdiction)
+            .chain(european.into_iter().flatten())
+            .filter_map(|forum| Some((*forum, policies.for_forum(*forum, jurisdiction)?)));
 
         Some(Place {
             jurisdiction,
@@ -66,11 +69,11 @@ impl ReviewService {
                 .collect(),
             last_address_as_traffic: forums
                 .clone()
-                .filter(|policy| policy.limits().last_address == Some(DataCategory::Traffic))
-                .map(|policy| policy.jurisdiction())
+                .filter(|(_, policy)| policy.limits().last_address == Some(DataCategory::Traffic))
+                .map(|(forum, _)| forum)
                 .collect(),
             identify_minutes: forums
-                .map(|policy| (policy.jurisdiction(), policy.identify_minutes()))
+                .map(|(forum, policy)| (forum, policy.identify_minutes()))
                 .collect(),
         })
     }

@@ -15,7 +15,7 @@ use bailiwick_policy::origin::Origin;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::{named, number_or_address};
-use bailiwick_types::{Category, Jurisdiction, Minute, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, Name, SubjectPseudonym};
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::pseudonyms;
@@ -100,7 +100,7 @@ pub async fn find_whereabouts(
         };
 
         if entered.is_search {
-            let admitting = remaining(&policies, request.forum, &[]);
+            let admitting = remaining(&policies, request.forum, origin.instrument, &[]);
             whereabouts
                 .searchable
                 .extend(allowing_search(admitting, &order.targets));
@@ -123,9 +123,10 @@ pub async fn find_whereabouts(
             .filter(|(_, other)| other.shares_account_with(part))
             .map(|(jurisdiction, _)| *jurisdiction)
             .collect();
-        let jurisdictions: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
-            .map(Policy::jurisdiction)
-            .collect();
+        let jurisdictions: Vec<Jurisdiction> =
+            remaining(&policies, request.forum, origin.instrument, &entered)
+                .map(Policy::jurisdiction)
+                .collect();
 
         let asked = AskedAccounts {
             accounts: &part.accounts,
@@ -227,10 +228,11 @@ impl OrderPart {
 fn remaining<'a>(
     policies: &'a [Policy],
     forum: Jurisdiction,
+    instrument: Option<&'a Name>,
     entered: &'a [Jurisdiction],
 ) -> impl Iterator<Item = &'a Policy> {
     policies.iter().filter(move |policy| {
-        policy.reach().forums.contains(&forum) && !entered.contains(&policy.jurisdiction())
+        policy.reach().accepts(forum, instrument) && !entered.contains(&policy.jurisdiction())
     })
 }
 
@@ -304,7 +306,7 @@ mod tests {
         let policies = [Policy::parse(&format!("{POLICY}{SEARCH}")).expect("a policy")];
         let missing = |forum, entered: &[Jurisdiction], target: &str| {
             let targets = ["account-1".to_owned(), target.to_owned()];
-            allowing_search(remaining(&policies, forum, entered), &targets)
+            allowing_search(remaining(&policies, forum, None, entered), &targets)
         };
         assert_eq!(missing(fr, &[de], "+33612345678"), [fr]);
         assert!(missing(fr, &[de, fr], "+33612345678").is_empty());

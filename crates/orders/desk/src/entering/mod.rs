@@ -423,10 +423,7 @@ impl Desk {
             trust: &self.trust,
             pseudonyms: &self.custody(parameters.jurisdiction)?.pseudonyms,
             all_pseudonyms: &self.pseudonym_keys(),
-            forum_policy: self
-                .policies
-                .get(&own.request.forum)
-                .map(|file| &file.policy),
+            forum_policy: self.forum_policy(own.request.forum, Some(own.request.jurisdiction)),
             files: &files,
             received_at: arrived_at,
             duplicates: Duplicates::from_again(is_again),

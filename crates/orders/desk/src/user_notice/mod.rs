@@ -108,11 +108,10 @@ impl Desk {
         }
 
         for part in &mut parts {
-            let policy = part
-                .view
-                .as_ref()
-                .and_then(|view| self.policies.get(&view.request.forum));
-            part.law = policy.and_then(|file| file.policy.law());
+            part.law = part.view.as_ref().and_then(|view| {
+                self.forum_policy(view.request.forum, Some(view.request.jurisdiction))?
+                    .law()
+            });
         }
 
         let now = clock::now();

@@ -562,7 +562,7 @@ fn build_request(
     let (order, _) = read_package(&ask.package).map_err(|error| order_failure(file, &error))?;
     let entry = Entry {
         custody: &profile.policy(jurisdiction, None)?,
-        forum: &profile.policy(order.forum, None)?,
+        forum: &profile.forum_policy(order.forum, jurisdiction)?,
         pseudonyms: &pseudonym_key(profile, jurisdiction)?,
         entered_by: profile.name.clone(),
         recipient,

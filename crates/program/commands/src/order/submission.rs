@@ -55,7 +55,7 @@ pub(crate) async fn submit_request(
     let forum_policy = entered
         .ticket
         .as_ref()
-        .map(|ticket| profile.policy(ticket.forum, None))
+        .map(|ticket| profile.forum_policy(ticket.forum, entered.request.jurisdiction))
         .transpose()?;
 
     let own_keys = own_keys(profile);

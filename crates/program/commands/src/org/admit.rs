@@ -8,6 +8,7 @@ use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_daemon::files::read_secret;
 use bailiwick_daemon::terminal::note;
 use bailiwick_policy::Policy;
+use bailiwick_policy::unanswerable::Unanswerable;
 use bailiwick_types::{Jurisdiction, Name, Region};
 use clap::Args;
 
@@ -274,7 +275,17 @@ fn change_jurisdictions(
         }
     }
 
-    Ok(())
+    let in_roster: Vec<Policy> = organisation
+        .roster()
+        .jurisdictions
+        .iter()
+        .map(ServedJurisdiction::parsed_policy)
+        .collect::<Result<_, _>>()
+        .map_err(refusal(WHAT))?;
+    Unanswerable::check_change(&admitted, &in_roster).or_usage(
+        WHAT,
+        "correct the policies, and give all that change in one command",
+    )
 }
 
 /// Returns the jurisdiction and the text of a valid policy.

@@ -7,11 +7,15 @@
 use std::path::PathBuf;
 
 use bailiwick_api::session::Certificates;
+use bailiwick_casework::profile::{Profile, read_policy};
 use bailiwick_client::register;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal;
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::proposal::{Change, PolicyTerms};
 use bailiwick_envelope::schedule::Retention;
+use bailiwick_policy::Policy;
+use bailiwick_policy::unanswerable::Unanswerable;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Category, Jurisdiction, Timestamp};
 use clap::{Args, Subcommand};
@@ -62,6 +66,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
         match verb {
             PolicyChangeVerb::Propose(options) => {
                 let change = read(options)?;
+                warn_of_unanswerable_states(&caller.profile, options)?;
                 let when = "a day after another person confirms it";
                 let current = CurrentState::read(caller, options.code).await;
                 let consequences = consequences(&change, when, current.as_ref());
@@ -138,6 +143,25 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
             }
         }
     })
+}
+
+/// Warns of each state that the new policy admits in vain, a day before `org admit` would refuse
+/// it. This is no error, because that state's own policy may be about to change too.
+fn warn_of_unanswerable_states(
+    profile: &Profile,
+    options: &PolicyChangeOptions,
+) -> Result<(), Failure> {
+    let policy = read_policy(&options.file, options.code)?;
+    let reach = policy.reach();
+    let others: Vec<Policy> = reach
+        .forums
+        .union(&reach.european)
+        .filter_map(|forum| profile.policy(*forum, None).ok())
+        .collect();
+    for unanswerable in Unanswerable::find(&policy, &others) {
+        terminal::note(&format!("warning: {unanswerable}"));
+    }
+    Ok(())
 }
 
 /// A jurisdiction's current policy terms and keys, from which the effects of a policy change are

@@ -128,7 +128,7 @@ mod tests {
     use super::*;
     use crate::output::OutputForm;
 
-    const SAMPLES: [&str; 8] = ["EU", "FR", "US", "GB", "AE", "IN", "BR", "DE"];
+    const SAMPLES: [&str; 9] = ["Europe", "EU", "FR", "US", "GB", "AE", "IN", "BR", "DE"];
 
     fn folder() -> PathBuf {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../config/policies")

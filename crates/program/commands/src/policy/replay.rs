@@ -21,13 +21,15 @@ struct ChangedDecision {
     why: String,
 }
 
-/// Reads past requests. Returns those whose forum is the policy's jurisdiction, and the number of
+/// Reads past requests. Returns those whose terms the policy sets, and the number of
 /// the others.
 fn read(path: &Path, policy: &Policy) -> Result<(Vec<PastRequest>, usize), Failure> {
     let all = files::parse(path, parse_past_requests)?;
     let count = all.len();
-    let of_forum = |past: &PastRequest| past.forum() == policy.jurisdiction();
-    let kept: Vec<_> = all.into_iter().filter(of_forum).collect();
+    let kept: Vec<_> = all
+        .into_iter()
+        .filter(|past| past.is_under(policy))
+        .collect();
     if kept.is_empty() {
         return Err(Failure::usage(
             "nothing was replayed",

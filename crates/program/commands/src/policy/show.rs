@@ -193,7 +193,7 @@ fn missing_elements(policy: &Policy) -> Vec<String> {
         ("any kind in kinds", policy.kinds().is_empty()),
         (
             "any forum in reach.forums",
-            policy.reach().forums.is_empty(),
+            policy.reach().forums.is_empty() && policy.reach().european.is_empty(),
         ),
         (
             "any authority in reach.authorities",

@@ -102,17 +102,19 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
 
     let mut policies = BTreeMap::new();
     for entry in &mut queue.entries {
-        let forum = entry.forum;
-        let policy = policies
-            .entry(forum)
-            .or_insert_with(|| forum_policy(&caller.profile, forum));
+        let (forum, custody) = (entry.forum, entry.jurisdiction);
+        let policy = policies.entry((forum, custody)).or_insert_with(|| {
+            forum_policy(&caller.profile, forum).or_else(|| {
+                forum_policy(&caller.profile, custody).filter(|policy| policy.stands_in_for(forum))
+            })
+        });
 
         // Without the forum's policy, the legal category is derived from the stated purpose alone.
         categorise(entry, policy.as_ref());
     }
 
     categorise_last_addresses(&caller.cluster, &mut queue.entries, |entry| {
-        policies[&entry.forum]
+        policies[&(entry.forum, entry.jurisdiction)]
             .as_ref()
             .is_some_and(is_last_address_traffic)
     })

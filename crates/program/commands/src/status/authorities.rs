@@ -102,8 +102,8 @@ fn can_prove(entry: &AuthorityEntry, policy: &Policy, now: Timestamp) -> bool {
         .into_iter()
         .flat_map(|law| law.instruments.values());
 
-    // Only the policy of the authority's own state decides on seals.
-    let accepts_seals = entry.forum != policy.jurisdiction()
+    // Only a policy that defines the authority's instruments decides on seals.
+    let accepts_seals = !policy.sets_terms_for(entry.forum, None)
         || instruments.any(|instrument| instrument.accepts_seals);
     has_officer
         || (accepts_seals && !entry.seals.is_empty())

@@ -29,7 +29,6 @@ use crate::policies::{ABROAD, policy, policy_abroad};
 /// newcomer sees the answer without waiting.
 const SETTINGS: &str = "
 second_look = { minutes = 0 }
-foreign_policies = true
 
 [budget]
 records_per_request = 100000

@@ -16,7 +16,7 @@ use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_policy::{IntakeFindings, Register};
 use bailiwick_types::{Digest, Minute, Role, SelectionId, Slot, Timestamp};
 
-use super::super::world::{Case, NOON, World, france, name, seat, signing_key};
+use super::super::world::{Case, NOON, World, name, seat, signing_key};
 use crate::assess::Judgement;
 use crate::case::CaseRefusal;
 use crate::refusal::ReleaseRefusal;
@@ -67,6 +67,7 @@ pub(super) fn register() -> String {
 /// An order as it arrives at intake, with the request to enter for it.
 pub(super) struct Filing {
     pub(super) order: String,
+    pub(super) instrument: &'static str,
     pub(super) officer: &'static str,
     pub(super) key: SigningKey,
     priority: TicketPriority,
@@ -106,6 +107,7 @@ impl Story {
 
         Filing {
             order: ORDER.to_owned(),
+            instrument: "requisition",
             officer: "officer-martin",
             key: signing_key("officer-martin"),
             priority: TicketPriority::Routine,
@@ -146,8 +148,8 @@ impl Story {
         let documents = attachments_digest(&attachments).to_string();
         let order = filing.order.replace("DOCUMENTS", &documents).into_bytes();
         let ticket = OrderTicket {
-            forum: france(),
-            instrument: name("requisition"),
+            forum: filing.request.forum,
+            instrument: name(filing.instrument),
             authority: filing.request.authority.clone(),
             officer: name(filing.officer),
             order: order_digest(&order, &[3; 32]),

@@ -33,6 +33,9 @@ pub(super) struct Lists {
     /// The issuing state's policy, or `None` if the state is not known yet or the desk has no
     /// policy for it.
     pub(super) policy: Option<Policy>,
+    /// The issuing state. It may have no policy of its own, so that `policy` is that of a
+    /// jurisdiction which admits its European orders.
+    pub(super) forum: Option<Jurisdiction>,
 }
 
 /// Fetches a state's policy from the desk.
@@ -68,6 +71,7 @@ impl Lists {
             authorities: cards.authorities,
             matches: cards.more.then(BTreeMap::new),
             policy: None,
+            forum: None,
         };
         if let Some(matches) = &mut lists.matches {
             for (key, search) in SEARCHES {
@@ -78,6 +82,7 @@ impl Lists {
 
         if let Some(forum) = draft.status_with(&lists).forum() {
             lists.policy = policy(visit, forum).await?;
+            lists.forum = Some(forum);
         }
 
         Ok(lists)
@@ -106,12 +111,16 @@ impl Lists {
         self.authority(chosen).into_iter().chain(others).collect()
     }
 
-    /// Returns the policy's instruments, except those for drills and for users' own requests.
+    /// Returns the issuing state's instruments, except those for drills and for users' own requests.
     pub(super) fn instruments(&self) -> impl Iterator<Item = (&Name, &Instrument)> {
         self.law()
             .into_iter()
             .flat_map(|law| &law.instruments)
             .filter(|(name, instrument)| name.as_str() != DRILL && instrument.offices.is_empty())
+            .filter(|(name, _)| {
+                let known = self.policy.as_ref().zip(self.forum);
+                known.is_none_or(|(policy, forum)| policy.sets_terms_for(forum, Some(name)))
+            })
     }
 
     pub(super) fn instrument(&self, name: Option<&str>) -> Option<&Instrument> {

@@ -95,6 +95,7 @@ pub(super) async fn disclosure(
 
     let served = &office.jurisdictions;
     let mut policies = Vec::from_iter(draft.lists.policy.clone());
+    policies.retain(|policy| policy.jurisdiction() == order.forum);
     for jurisdiction in served
         .iter()
         .filter(|jurisdiction| **jurisdiction != order.forum)

@@ -81,9 +81,9 @@ pub(super) fn try_rules(
     let text = match &objections {
         None => visit.say(desk::UNTRIED).to_owned(),
         Some(objections) if objections.is_empty() => {
-            desk::no_objection(visit.language, forum.as_str())
+            desk::no_objection(visit.language, policy.jurisdiction().as_str())
         }
-        Some(_) => desk::objections(visit.language, forum.as_str()),
+        Some(_) => desk::objections(visit.language, policy.jurisdiction().as_str()),
     };
 
     let objections = objections.unwrap_or_default();
@@ -128,9 +128,10 @@ pub(super) async fn victim_warning(
 
     let own = draft.lists.policy.as_ref()?;
     let chosen = status.instrument();
-    let forum = own.jurisdiction();
+    let forum = status.forum()?;
     let allows = |name: &&Name| {
         chosen.as_ref().is_none_or(|chosen| chosen == *name)
+            && own.sets_terms_for(forum, Some(name))
             && allows_victim_exception(own, forum, name)
     };
     let Some(instrument) = own.law()?.instruments.keys().find(allows) else {

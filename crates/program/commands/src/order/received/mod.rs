@@ -12,7 +12,7 @@ use std::str::FromStr;
 use bailiwick_casework::correspondence::{account, number_or_address};
 use bailiwick_casework::files;
 use bailiwick_casework::order_file::not_read;
-use bailiwick_casework::profile::Profile;
+use bailiwick_casework::profile::{Profile, policies_for};
 use bailiwick_casework::search::needs_search;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_envelope::sha256;
@@ -20,6 +20,7 @@ use bailiwick_order_files::{
     Aim, Assumption, Document, Draft, Missing, Objection, Part, ReadError, Received, Template,
     assess, template,
 };
+use bailiwick_policy::european::forum_policy;
 use bailiwick_policy::{OrderRefusal, Policy};
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId};
 use clap::Args;
@@ -445,7 +446,9 @@ fn policy_of(
         return files::parse(named, Policy::parse).map(Some);
     }
     let profile = profile.map(Profile::load).transpose()?;
-    Ok(profile.and_then(|profile| profile.policy(forum?, None).ok()))
+    Ok(profile.zip(forum).and_then(|(profile, forum)| {
+        forum_policy(&policies_for(&profile, forum), forum, None).cloned()
+    }))
 }
 
 /// Parses the `--set FIELD=VALUE` options into a draft order.
