@@ -9,7 +9,6 @@ mod draft;
 mod tests;
 mod writer;
 
-use bailiwick_answer::attribution::{nobody_named, none_fits, partial_search};
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
@@ -50,12 +49,6 @@ pub struct LetterRequest {
     pub received: Option<Timestamp>,
     /// The records that the request could not look at, if it is a search.
     pub gaps: Vec<SearchGap>,
-    /// The order's IP addresses that were used only with other ports, and by how many accounts.
-    pub other_users: Vec<(std::net::IpAddr, usize)>,
-    /// The addresses that were used only after the order's time, each with the number of its users.
-    pub later_users: Vec<(std::net::IpAddr, usize)>,
-    /// Whether a search has not read all its matches.
-    pub is_search_partial: bool,
 }
 
 /// A finished letter or form.
@@ -136,12 +129,6 @@ pub fn content<'a>(
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
 
-    if view.is_some_and(|view| view.case.is_some()) && order.scope.is_none() && draft.is_denial() {
-        warnings.push(
-            "only the order shows whether the request has asked for all of it: give it with --order",
-        );
-    }
-
     let is_search = view.is_some_and(|view| view.request.purpose == Purpose::Search);
     if is_search && coverage.has_other_targets && draft.is_denial() {
         warnings.push(
@@ -149,25 +136,10 @@ pub fn content<'a>(
         );
     }
 
-    let mut sentences: Vec<String> = request
-        .other_users
-        .iter()
-        .map(|(address, accounts)| nobody_named(language, *address, *accounts))
-        .chain(
-            request
-                .later_users
-                .iter()
-                .map(|(address, accounts)| none_fits(language, *address, *accounts)),
-        )
-        .chain(request.is_search_partial.then(|| partial_search(language)))
-        .collect();
-
+    let mut sentences = Vec::new();
     let mut form = None;
     if request.annex_iii {
-        if let Some(explanation) = &request.explanation {
-            sentences.insert(0, explanation.clone());
-        }
-
+        sentences.extend(request.explanation.clone());
         form = Some(Form {
             certificate: certificate?.unwrap_or(Certificate::Production),
             is_preserved: request.preserved,

@@ -46,7 +46,7 @@ pub struct Sources<'a> {
 
 /// The request that a letter is about, with the facts about its order.
 pub struct LetterFacts {
-    /// The order's facts, without the notes.
+    /// The order's facts, without the notes and the results of its searches.
     pub facts: Facts,
     /// The request. It is the lead's if the authority may not hear about the one that was named.
     pub view: RequestView,
@@ -78,6 +78,7 @@ impl Sources<'_> {
         let served = self.cluster.describe().await?.jurisdictions();
         let leads = Leads::new(self.policies.iter().copied(), served);
         let mut facts = Facts {
+            has_order_text: self.order.scope.is_some(),
             unrelated: unrelated(self.order, &self.keys, &requests, entries),
             ..Facts::new(&self.order.targets, requests, &leads, now())
         };
@@ -215,8 +216,7 @@ impl Sources<'_> {
         Ok(facts)
     }
 
-    /// Returns the jurisdictions that accept the order of `view`. Without its targets, none can be
-    /// looked up.
+    /// Returns the jurisdictions that accept the order of `view`.
     pub fn accepting(&self, view: &RequestView) -> BTreeSet<Jurisdiction> {
         let refusing = refusing_places(self.policies.iter().copied(), view);
         let accepts =
@@ -276,9 +276,7 @@ impl Sources<'_> {
             }
         }
 
-        if order.targets.is_empty() {
-            left_out.extend(self.accepting(view));
-        } else if requests
+        if requests
             .iter()
             .all(|view| view.request.purpose == Purpose::Search)
         {

@@ -22,7 +22,7 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
-use super::access::out_of_reach;
+use super::access::{PERSON, out_of_reach};
 use super::inbox::{Inbox, not_saved, problem};
 
 /// The maximum number of arrivals that may be waiting to be entered.
@@ -280,11 +280,15 @@ pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<Order
 pub(super) async fn order(desk: Call<Desk>, asked: OfRequest) -> Result<KeptOrder, Problem> {
     desk.check_order_reader(&desk.caller, asked.jurisdiction, asked.request)
         .await?;
-    let (id, _, entry) = desk
+    let (id, case, entry) = desk
         .inbox
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(no_such_arrival)?;
     let mut kept = KeptOrder::new(entry.order, id);
+    if desk.caller.role != PERSON && !case.searches.is_empty() {
+        let json = serde_json::to_string(&case.searches).expect("a result's keys are text");
+        kept.searches = Some(json);
+    }
     kept.has_unread_mail = Some(desk.inbox.look(|cases| cases.is_held_by_mail(id)));
     kept.findings = entry.findings;
     kept.restored_from = desk

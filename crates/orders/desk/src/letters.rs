@@ -1,8 +1,6 @@
 //! The desk's HTTP handlers for refusals, questions and denials. They add what the inbox knows to
 //! an order's facts, and `bailiwick_casework::gate` decides what may be written.
 
-use std::collections::BTreeSet;
-
 use axum::http::StatusCode;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::order::Status;
@@ -15,13 +13,12 @@ use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::letter::{Content, Draft, Form};
 use bailiwick_casework::losses::has_result;
 use bailiwick_casework::sources::{LetterFacts, Sources};
-use bailiwick_casework::standing::{Cause, MissingPart, Obstacle, PartStanding};
+use bailiwick_casework::standing::Obstacle;
 use bailiwick_client::holds::read_holds;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::RequestId;
@@ -41,8 +38,7 @@ pub(super) async fn letter(
     Ok(statement.into_letter())
 }
 
-/// Only the recipient sees a search's result, so the desk takes the clerk's word that it is empty,
-/// unless the case has that result.
+/// Only the recipient sees a search's result, so the case must have been given that.
 pub(super) async fn nobody_found(
     desk: Call<Desk>,
     asked: OfRequest,
@@ -152,31 +148,15 @@ async fn write(
             LetterKind::AnnexIii => Some(prepare_form(desk, &sources, view).await?),
         };
 
-        let search = OfRequest {
-            jurisdiction: view.request.jurisdiction,
-            request: view.id,
-        };
-        let sentences = desk.other_users(search, language);
         contents.push(Content {
             draft,
-            sentences,
+            sentences: Vec::new(),
             form,
         });
     }
 
-    // The letters have the same facts, except that each knows the result of its own search.
-    let mut facts = letters.iter().map(|letter| &letter.facts);
-    let contradicting = facts.find(|facts| {
-        facts
-            .notes
-            .iter()
-            .any(|notes| notes.contradiction.is_some())
-    });
-    say(
-        contradicting.unwrap_or(&letters[0].facts),
-        Ask::Letters(contents),
-    )
-    .map_err(refusal)
+    // The letters are about one order, and so have the same facts.
+    say(&letters[0].facts, Ask::Letters(contents)).map_err(refusal)
 }
 
 /// Reads the facts for a letter about a request, or about its lead's.
@@ -210,57 +190,15 @@ async fn read_facts(
         return Err(refusal(Obstacle::Lead(jurisdiction)));
     }
 
-    let notes = match &case {
-        Some((id, case, _)) => {
-            let has_found = case
-                .searches
-                .iter()
-                .any(|search| search.request == view.id && search.fits_somebody());
-
-            Notes {
-                contradiction: has_found.then_some(Obstacle::FoundSomebody),
-                ..desk.notes(*id, case, &letter.facts.requests)
-            }
-        }
-        None => notes_without_case(desk, sources, &letter),
-    };
+    if let Some((id, case, _)) = &case {
+        letter.facts.notes = Some(desk.notes(*id, case, &letter.facts.requests));
+        letter.facts.searches.clone_from(&case.searches);
+    } else if view.case.is_none() {
+        letter.facts.notes = Some(Notes::without_order());
+    }
 
     letter.coverage.unasked = desk.inbox.part((jurisdiction, view.id)).unasked;
-    letter.facts.notes = Some(notes);
     Ok(letter)
-}
-
-/// Returns what the desk knows about a request that was entered without an arrival.
-fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) -> Notes {
-    let view = &letter.view;
-    let facts = &letter.facts;
-    let part = desk.inbox.part((view.request.jurisdiction, view.id));
-    let is_search = view.request.purpose == Purpose::Search;
-    let entered = PartStanding::of_others(&facts.requests, &facts.targets, facts.now);
-    let missing = part.needs.into_iter().filter(|needed| {
-        entered
-            .iter()
-            .all(|other| (other.jurisdiction, other.is_search) != (*needed, is_search))
-    });
-
-    // The desk has made look-ups only for a request whose order it has seen.
-    let is_looked_up = part.facts.is_some_and(|facts| facts.case_type.is_some());
-    Notes {
-        missing: missing
-            .map(|jurisdiction| MissingPart {
-                jurisdiction,
-                is_search,
-                cause: Cause::Announced,
-            })
-            .collect(),
-        left_out: if is_looked_up {
-            BTreeSet::new()
-        } else {
-            sources.accepting(view)
-        },
-        contradiction: None,
-        has_unread_mail: false,
-    }
 }
 
 async fn prepare_form(
@@ -326,6 +264,14 @@ pub(super) fn refusal(obstacle: Obstacle) -> Problem {
         Obstacle::Lead(_) => (
             "lead_open",
             ": enter it there, or write only about that request",
+        ),
+        Obstacle::NoOrderText => (
+            "no_letter",
+            ": the desk keeps only orders that were entered from an arrival, so write this letter with `bailiwick request letter --order`",
+        ),
+        Obstacle::NoSearchResult(_) => (
+            "no_letter",
+            ": run the search on its page, or add its result to the case",
         ),
         Obstacle::UnreadMail => ("unread_mail", ": a clerk reads it on the case's page"),
         Obstacle::Unchecked | Obstacle::Retracted => {

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use bailiwick_answer::Language;
 use bailiwick_answer::order::{Outline, Status};
 use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
@@ -76,17 +75,6 @@ impl Desk {
                 let cases = self.inbox.entered_from(detail.id);
                 Some(OrderPart::new(detail.id, *cases.first()?))
             })
-            .collect()
-    }
-
-    /// Returns the paragraphs about addresses for which a search found only users of other ports.
-    pub(super) fn other_users(&self, search: OfRequest, language: Language) -> Vec<String> {
-        self.inbox
-            .of_request(search.jurisdiction, search.request)
-            .iter()
-            .flat_map(|(_, case, _)| &case.searches)
-            .filter(|summary| summary.request == search.request)
-            .flat_map(|summary| summary.other_users(language))
             .collect()
     }
 

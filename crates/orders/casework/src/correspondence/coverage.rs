@@ -26,6 +26,7 @@ use crate::connections::address_span;
 use crate::declared_thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
 use crate::same_case::{may_share_order, others_of_case};
+use crate::whole_order::SearchSummary;
 
 /// The part of an order that a request covers. The default stands for an order that was never
 /// entered.
@@ -241,6 +242,33 @@ impl Coverage {
             has_other_targets: !omitted.is_empty(),
             is_narrowed,
             ..Self::default()
+        }
+    }
+
+    /// Fills in the blank of a request that follows a search, with the numbers and addresses that
+    /// have led to its subjects. Only a denial may do that, because it shows whom a search found.
+    pub(crate) fn name_found_targets(
+        &mut self,
+        view: &RequestView,
+        order: &OrderSaid,
+        searches: &[SearchSummary],
+    ) {
+        let has_blank = self.targets.last().is_none_or(|target| target == BLANK);
+        if !has_blank || view.request.purpose == Purpose::Search {
+            return;
+        }
+
+        self.targets.retain(|target| target != BLANK);
+        let subjects = subjects(view);
+        for target in &order.targets {
+            if searches
+                .iter()
+                .any(|search| search.leads_to(target, &subjects))
+            {
+                self.targets.push(target.clone());
+            } else {
+                self.has_other_targets |= Identifier::parse(target).is_some();
+            }
         }
     }
 

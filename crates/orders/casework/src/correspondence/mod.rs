@@ -83,15 +83,6 @@ impl OrderSaid {
         self.order_date.map(|date| date.local).or(self.issued_at)
     }
 
-    /// Returns whether the order may name an account although `targets` has none. The order is then
-    /// not at hand, or is an authority's own file with identifiers of other types.
-    pub(crate) fn may_name_unknown_account(&self) -> bool {
-        let is_complete = self.scope.is_some() || !self.identifiers.is_empty();
-        let is_searched =
-            |target: &String| bailiwick_types::account::number_or_address(target).is_some();
-        !is_complete && self.targets.iter().all(is_searched)
-    }
-
     /// Reads an order file: an authority's message, a form typed by a clerk, or Bailiwick's own
     /// order format. An order in Bailiwick's format is read even if it is invalid, because the
     /// authority must still get a letter.

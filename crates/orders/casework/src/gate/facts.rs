@@ -13,17 +13,23 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::lead::Leads;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Jurisdiction, RequestId, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
+use crate::correspondence::accounts::subjects;
 use crate::correspondence::coverage::{OtherParts, classify};
 use crate::same_case::{is_ended, is_refused_by_panel};
 use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result, repeats};
+use crate::whole_order::SearchSummary;
 
 /// What is known about an order. The default knows nothing, and so allows no denial.
 #[derive(Clone, Default)]
 pub struct Facts {
     /// The order's accounts, phone numbers and IP addresses, if they are known.
     pub targets: Vec<String>,
+    /// Whether the writer has the order's text as it was entered.
+    pub has_order_text: bool,
+    /// The results of the order's searches, as far as the writer has them.
+    pub searches: Vec<SearchSummary>,
     /// The order's requests.
     pub requests: Vec<RequestView>,
     /// The requests for other orders with the same authority and file number.
@@ -62,10 +68,22 @@ pub struct Notes {
     pub missing: Vec<MissingPart>,
     /// The jurisdictions that the statement does not answer for.
     pub left_out: BTreeSet<Jurisdiction>,
-    /// Why a denial would be false, if a search or a look-up has shown that.
+    /// Why a denial would be false, if the writer has found a reason.
     pub contradiction: Option<Obstacle>,
     /// Whether an e-mail that may correct or withdraw the order is unread.
     pub has_unread_mail: bool,
+}
+
+impl Notes {
+    /// Returns the notes of a request without an order, which has no other parts and no e-mails.
+    pub fn without_order() -> Self {
+        Self {
+            missing: Vec::new(),
+            left_out: BTreeSet::new(),
+            contradiction: None,
+            has_unread_mail: false,
+        }
+    }
 }
 
 /// The part of an order that is entered in its lead.
@@ -301,6 +319,55 @@ impl Facts {
         Ok((own, parts))
     }
 
+    /// Returns the released searches whose result counts. That is not so once a retraction has
+    /// outdated it, or a later search has looked for the same numbers and addresses.
+    fn released_searches(&self) -> impl Iterator<Item = &RequestView> {
+        let is_repeated = move |search: &RequestView| {
+            self.own_requests().any(|later| {
+                is_search(later)
+                    && (later.state.is_disclosed() || later.state == RequestState::NoData)
+                    && later.request.jurisdiction == search.request.jurisdiction
+                    && later.logged_at > search.logged_at
+                    && subjects(search).is_subset(&subjects(later))
+            })
+        };
+        self.own_requests()
+            .filter(|view| is_search(view) && view.state.is_disclosed())
+            .filter(move |search| !self.outdated.contains(&search.id) && !is_repeated(search))
+    }
+
+    fn search_result(&self, search: RequestId) -> Result<&SearchSummary, Obstacle> {
+        self.searches
+            .iter()
+            .find(|result| result.request == search)
+            .ok_or(Obstacle::NoSearchResult(search))
+    }
+
+    /// Returns the results that a letter about `view` reports. A search that was taken back has
+    /// none of its own, and stands for those that replaced it.
+    pub(super) fn own_results(&self, view: &RequestView) -> Result<Vec<&SearchSummary>, Obstacle> {
+        if !is_search(view) || view.state == RequestState::NoData {
+            return Ok(Vec::new());
+        }
+        if view.state.is_disclosed() {
+            return Ok(vec![self.search_result(view.id)?]);
+        }
+        self.released_searches()
+            .filter(|search| search.request.jurisdiction == view.request.jurisdiction)
+            .map(|search| self.search_result(search.id))
+            .collect()
+    }
+
+    /// Checks that the writer has what any denial or result needs: the order's entered text, and the
+    /// results of its searches. Requests without an order have neither.
+    pub(super) fn check_sources(&self) -> Result<(), Obstacle> {
+        if !self.has_order_text && self.own_requests().any(|view| view.case.is_some()) {
+            return Err(Obstacle::NoOrderText);
+        }
+        self.released_searches()
+            .try_for_each(|search| self.search_result(search.id).map(drop))
+    }
+
     /// Checks that a letter may say that `view` has found nothing. The notes come last, because
     /// only a denial that nothing else forbids is worth their logged look-ups.
     pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
@@ -310,6 +377,15 @@ impl Facts {
         }
         if self.outdated.contains(&view.id) {
             return Err(Obstacle::Retracted);
+        }
+
+        self.check_sources()?;
+        if self
+            .own_results(view)?
+            .into_iter()
+            .any(SearchSummary::fits_somebody)
+        {
+            return Err(Obstacle::FoundSomebody);
         }
 
         let notes = self.notes()?;

@@ -26,7 +26,6 @@ use bailiwick_answer::package::{AnswerRecord, Package, PackageError};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::desk::LetterText;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestState};
 
 use crate::letter::{Content, Draft};
@@ -81,11 +80,11 @@ pub fn say(facts: &Facts, ask: Ask<'_>) -> Result<Statement, Obstacle> {
         Ask::Letter(content) => letter(facts, content),
         Ask::Letters(contents) => letters(facts, contents),
         Ask::Answer(outline) => {
-            check_mail(facts, outline)?;
+            check_answer(facts, outline)?;
             Ok(Statement::from_outline(outline, &[]))
         }
         Ask::Outline(outline) => {
-            check_mail(facts, outline)?;
+            check_answer(facts, outline)?;
             let json = serde_json::to_vec_pretty(outline).expect("an outline's keys are numbers");
             Ok(Statement {
                 subject: outline.heading.reference.clone(),
@@ -130,8 +129,14 @@ pub fn waits_for_mail(outline: &Outline) -> bool {
     Standing::of_outline(&outline.mentioned(), true).is_held_back()
 }
 
-fn check_mail(facts: &Facts, outline: &Outline) -> Result<(), Obstacle> {
-    if waits_for_mail(outline) && facts.notes()?.has_unread_mail {
+/// Checks what the letter of an outline needs if it states any result.
+fn check_answer(facts: &Facts, outline: &Outline) -> Result<(), Obstacle> {
+    if !waits_for_mail(outline) {
+        return Ok(());
+    }
+
+    facts.check_sources()?;
+    if facts.notes()?.has_unread_mail {
         return Err(Obstacle::UnreadMail);
     }
     Ok(())
@@ -149,15 +154,22 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
             draft.is_denial() && facts.with_unchecked_retractions.contains(&view.id);
     }
 
+    let mut sentences = content.sentences;
     let is_denial = draft.is_denial();
     if is_denial {
         let view = draft.view.ok_or(Obstacle::NotEntered)?;
         facts.check_denial(view)?;
 
-        // A search says nothing about the order's accounts.
-        let may_omit_accounts =
-            view.request.purpose == Purpose::Search && draft.order.may_name_unknown_account();
-        if may_omit_accounts || facts.unanswered_place().is_some() {
+        coverage.name_found_targets(view, draft.order, &facts.searches);
+        if view.case.is_some() && coverage.targets.is_empty() && coverage.has_other_targets {
+            // The request asks about nobody whom this text names.
+            return Err(Obstacle::NoOrderText);
+        }
+
+        for result in facts.own_results(view)? {
+            sentences.extend(result.other_users(draft.language));
+        }
+        if facts.unanswered_place().is_some() {
             coverage.leave_out_jurisdiction();
         }
     }
@@ -168,7 +180,7 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
             coverage: &coverage,
             ..draft
         },
-        sentences: content.sentences,
+        sentences,
         form: content.form,
     };
     Ok(Statement::of_letter(name, content.write(is_denial)))

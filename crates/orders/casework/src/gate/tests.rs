@@ -4,13 +4,14 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
 mod clearance;
+mod sources;
 mod two_worlds;
 mod wording;
 
 use std::collections::BTreeSet;
 
 use bailiwick_answer::Reply;
-use bailiwick_answer::order::{Outcome, outcomes};
+use bailiwick_answer::order::{Matches, Outcome, outcomes};
 use bailiwick_answer::pdf::text_of;
 use bailiwick_envelope::approval::{Decision, DecisionSignature, RefusalCode};
 use bailiwick_envelope::assessment::{AssessedDisposition, CaseTerms};
@@ -22,14 +23,15 @@ use bailiwick_envelope::{IdentityKey, Signature, SigningKey};
 use bailiwick_types::RequestState::{
     Delivered, Escalated, InReview, Incomplete, NoData, Refused, Withdrawn,
 };
-use bailiwick_types::{Jurisdiction, RequestId, RequestState, Slot, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, Slot, SubjectPseudonym, Timestamp};
+use serde_json::json;
 
 use super::*;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::Coverage;
 use crate::same_case::is_ended;
 use crate::standing::tests::{assess, heading, key, order, request};
-use crate::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder};
+use crate::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
 
 fn code(code: &str) -> Jurisdiction {
     code.parse().unwrap()
@@ -72,10 +74,24 @@ fn notes() -> Notes {
     }
 }
 
-/// Returns the facts of an order whose lead is DE.
+/// Returns the result of a search that has found these people for each number.
+fn search_result(search: RequestId, found: &[(&str, &[SubjectPseudonym])]) -> SearchSummary {
+    let people: serde_json::Map<_, _> = found
+        .iter()
+        .map(|(number, people)| ((*number).to_owned(), json!([people, Matches::default()])))
+        .collect();
+    serde_json::from_value(json!({"request": search, "is_whole": true, "people": people})).unwrap()
+}
+
+/// Returns the facts of an order whose lead is DE, and whose searches have found nobody.
 fn facts(requests: &[RequestView]) -> Facts {
     Facts {
         targets: vec!["ada".to_owned()],
+        has_order_text: true,
+        searches: requests
+            .iter()
+            .map(|view| search_result(view.id, &[]))
+            .collect(),
         requests: requests.to_vec(),
         lead: Some(code("DE")),
         notes: Some(notes()),

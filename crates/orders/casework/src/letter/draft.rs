@@ -308,7 +308,7 @@ impl<'a> Draft<'a> {
 pub struct Content<'a> {
     /// What it says.
     pub draft: Draft<'a>,
-    /// The clerk's explanation, and the results of a search that has been released.
+    /// The clerk's explanation. The gate adds the results of a search that has been released.
     pub sentences: Vec<String>,
     /// The choices for the form, unless it is a letter.
     pub form: Option<Form>,

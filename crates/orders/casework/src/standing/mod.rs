@@ -17,7 +17,7 @@ pub(crate) mod tests;
 mod whereabouts;
 
 use bailiwick_answer::order::{Outcome, Outline, outcomes};
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, RequestId};
 
 use crate::comparison::NOT_COMPARED;
 use crate::reading::NOT_READ;
@@ -81,6 +81,12 @@ pub enum Obstacle {
     /// where the records are.
     #[error("the rights panel has refused the order's request in {0}")]
     Panel(Jurisdiction),
+    /// Only the order's entered text shows whether a request has asked for all of it.
+    #[error("the order's text, as it was entered, is not at hand")]
+    NoOrderText,
+    /// Only the result of this released search shows whom it has found.
+    #[error("the result of the order's search {} is not at hand", &.0.to_string()[..8])]
+    NoSearchResult(RequestId),
     /// The result of the search contradicts the denial.
     #[error("the search has found somebody")]
     FoundSomebody,

@@ -135,6 +135,20 @@ impl SearchSummary {
         self.is_whole.then(|| people.clone())
     }
 
+    /// Returns whether the order can mean one of `subjects` by a number or an address.
+    pub(crate) fn leads_to(&self, target: &str, subjects: &BTreeSet<SubjectPseudonym>) -> bool {
+        number_or_address(target)
+            .and_then(|(_, name)| self.people.get(&name))
+            .is_some_and(|(people, _)| people.iter().any(|person| subjects.contains(person)))
+    }
+
+    /// Returns whether another jurisdiction's search has found users of the same number or address.
+    pub fn has_users_elsewhere(&self) -> bool {
+        self.people
+            .values()
+            .any(|(_, found)| found.is_outranked || found.is_shared)
+    }
+
     /// Returns whether the search has found nobody whom the order can mean.
     pub fn is_empty(&self) -> bool {
         self.people.values().all(|(people, _)| people.is_empty())
@@ -149,7 +163,7 @@ impl SearchSummary {
 
     /// Returns a paragraph for each address that was used only with other ports or at other times
     /// than the order names. An incomplete search cannot tell that, and says so instead.
-    pub fn other_users(&self, language: Language) -> Vec<String> {
+    pub(crate) fn other_users(&self, language: Language) -> Vec<String> {
         if !self.is_whole {
             return vec![partial_search(language)];
         }

@@ -283,7 +283,7 @@ fn nobody_found(lookups: &Lookups, named: &[Jurisdiction], order: &Path) -> Fail
     if is_searched && searches.values().all(|found| found.matched.is_empty()) {
         let order = order.display();
         let remedy = format!(
-            "tell the authority: bailiwick request letter SEARCH --order {order} --code data_not_held"
+            "tell the authority: bailiwick request letter SEARCH --order {order} --found FOUND --code data_not_held"
         );
         return Failure::refused(what, "the search found nobody", remedy);
     }

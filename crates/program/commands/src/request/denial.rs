@@ -10,6 +10,7 @@ use bailiwick_client::named::{FindError, RequestName, find_request};
 use bailiwick_client::related::was_answered;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::is_same_reference;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, RequestState};
@@ -118,9 +119,7 @@ pub(super) async fn notes(
 ) -> Result<Notes, Failure> {
     let profile = &caller.profile;
     let view = &letter.view;
-    let mut searches = Vec::new();
-    if let Some(file) = &options.order {
-        searches = options.searches(caller, file).await?;
+    if options.order.is_some() {
         check_addressee(caller, sources.order, view)?;
     }
 
@@ -141,7 +140,10 @@ pub(super) async fn notes(
             .0
     };
 
-    if searches.iter().any(SearchSummary::fits_somebody) {
+    // The gate checks the search's own result. With a user in any other, the authority needs the
+    // letter about the whole order.
+    let has_users = |search: &SearchSummary| search.fits_somebody() || search.has_users_elsewhere();
+    if view.request.purpose == Purpose::Search && letter.facts.searches.iter().any(has_users) {
         notes.contradiction = Some(Obstacle::FoundSomebody);
     }
 
@@ -187,7 +189,21 @@ pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure
             NOT_YET,
             format!("enter it with `bailiwick order enter --jurisdiction {lead}`, or wait for its request there"),
         ),
-        Obstacle::FoundSomebody => (NOT_TRUE, "enter the order with the same --found files".to_owned()),
+        Obstacle::FoundSomebody => (
+            NOT_TRUE,
+            "enter the order with the search's results (--found), or answer it with --whole-order".to_owned(),
+        ),
+        Obstacle::NoOrderText => (
+            NOT_YET,
+            "give the file that was entered with --order, and any file of the authority with --original".to_owned(),
+        ),
+        Obstacle::NoSearchResult(search) => (
+            NOT_YET,
+            format!(
+                "give the file of `bailiwick disclose search {}` with --found. If that is lost, run `bailiwick request search --again`",
+                &search.to_string()[..8]
+            ),
+        ),
         Obstacle::HasRecords => (NOT_TRUE, "give another reason with --code".to_owned()),
         Obstacle::Unknown => (NOT_YET, "add the jurisdictions' policies to the profile".to_owned()),
         Obstacle::OtherPart(_) | Obstacle::Panel(_) => (

@@ -2,23 +2,19 @@
 //! questions, or fills in the form of Annex III of Regulation (EU) 2023/1543. The result is a
 //! draft, which the signer may edit.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use bailiwick_answer::last_address::Unasked;
 use bailiwick_answer::{Language, pdf};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::correspondence::coverage::Coverage;
-use bailiwick_casework::correspondence::found::not_entered;
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::files::write_new;
-use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::gate::{Ask, say};
 use bailiwick_casework::letter::{LetterRequest, content};
-use bailiwick_casework::order_file::read_order;
-use bailiwick_casework::profile::{policies_for, pseudonym_key};
+use bailiwick_casework::profile::policies_for;
 use bailiwick_casework::sources::{LetterFacts, Sources};
 use bailiwick_casework::standing::Obstacle;
-use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal;
@@ -30,10 +26,10 @@ use clap::Args;
 use serde_json::json;
 
 use super::denial;
+use super::letter_order::LetterOrder;
 use crate::caller::Caller;
 use crate::lookup::read_named;
 use crate::options::instant;
-use crate::order::found::load_compared;
 
 /// `bailiwick request letter`.
 #[derive(Clone, Debug, Default, Args)]
@@ -45,10 +41,14 @@ pub struct LetterOptions {
     /// leaves the other jurisdictions out.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The order as the authority sent it, or as it was typed in: the authority's name, address,
-    /// file number and language are taken from it.
+    /// The order as it was entered, which a denial or a result needs unless the desk has it. For a
+    /// refusal or a question, the authority's own file is enough.
     #[arg(long, value_name = "FILE")]
     pub order: Option<PathBuf>,
+    /// The authority's own file, if --order is the entered text. It adds the authority's address
+    /// and language, and the other authorities of Annex III.
+    #[arg(long, value_name = "FILE", requires = "order")]
+    pub original: Option<PathBuf>,
     /// The language: en, fr or de. Defaults to the authority's.
     #[arg(long)]
     pub language: Option<Language>,
@@ -80,10 +80,11 @@ pub struct LetterOptions {
     pub out: Option<PathBuf>,
     /// Answer all requests of the order in one letter. Unless --out ends in .pdf, this writes the
     /// outline for `disclose package --outline`, which adds the records.
-    #[arg(long, requires_all = ["request", "order", "out"], conflicts_with_all = ["code", "questions", "annex_iii"])]
+    #[arg(long, requires_all = ["request", "out"], conflicts_with_all = ["code", "questions", "annex_iii"])]
     pub whole_order: bool,
-    /// The result of a search, so that the letter can say whom it did not find; may be repeated.
-    #[arg(long, value_name = "FILE", requires = "order")]
+    /// The result of a search; may be repeated. A denial or a result needs that of each released
+    /// search, unless the desk has it.
+    #[arg(long, value_name = "FILE")]
     pub found: Vec<PathBuf>,
     /// A jurisdiction that could not be asked for the last address when the order was entered; may
     /// be repeated. A letter that finds no address then names it.
@@ -100,32 +101,11 @@ impl LetterOptions {
         }
     }
 
-    /// Summarises the results of `--found` for the order in `file`.
-    pub(super) async fn searches(
-        &self,
-        caller: &Caller,
-        file: &Path,
-    ) -> Result<Vec<SearchSummary>, Failure> {
-        if self.found.is_empty() {
-            return Ok(Vec::new());
-        }
-        let order = read_order(file)?;
-        let results = load_compared(caller, &self.found, &order).await?;
-        let summarise = |(path, result): (&PathBuf, FoundFile)| {
-            let key = pseudonym_key(&caller.profile, result.jurisdiction)?;
-            SearchSummary::new(&result, &order, &key).map_err(|error| not_entered(path, error))
-        };
-        self.found.iter().zip(results).map(summarise).collect()
-    }
-
     /// Converts the command line options into a description of the letter's content.
     fn request(&self) -> Result<LetterRequest, Failure> {
         let received = self.received.as_deref();
         Ok(LetterRequest {
             gaps: Vec::new(),
-            other_users: Vec::new(),
-            later_users: Vec::new(),
-            is_search_partial: false,
             language: self.language,
             code: self.code.clone(),
             questions: self.questions.clone(),
@@ -162,7 +142,7 @@ async fn write(
     let statement = said.map_err(|obstacle| denial::explain(obstacle, view))?;
     if let Some(place) = facts.unanswered_place() {
         terminal::note(&format!(
-            "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
+            "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, leave out --jurisdiction"
         ));
     }
 
@@ -175,7 +155,7 @@ async fn write(
 
 /// Writes a letter or the Annex III form to a file or to standard output.
 pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), Failure> {
-    let order = options
+    let given = options
         .order
         .as_deref()
         .map(OrderSaid::read)
@@ -186,21 +166,16 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     let view = match &options.request {
         Some(name) => Some(read_named(caller, name, options.jurisdiction).await?),
         None if is_stated_denial => {
-            Some(Box::pin(denial::request_of(caller, &order, options.jurisdiction)).await?)
+            Some(Box::pin(denial::request_of(caller, &given, options.jurisdiction)).await?)
         }
         None => None,
     };
 
+    let order = Box::pin(LetterOrder::gather(caller, options, given, view.as_ref())).await?;
     if options.whole_order
-        && let (Some(view), Some(file), Some(out)) = (&view, &options.order, &options.out)
+        && let (Some(view), Some(out)) = (&view, &options.out)
     {
-        return Box::pin(super::outline::run(
-            caller,
-            options,
-            view,
-            [file.as_path(), out.as_path()],
-        ))
-        .await;
+        return Box::pin(super::outline::run(caller, options, view, &order, out)).await;
     }
 
     let forum = view.as_ref().map(|view| view.request.forum);
@@ -211,7 +186,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         cluster: &caller.cluster,
         policies: &policies,
         keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
-        order: &order,
+        order: &order.said,
     };
 
     let mut request = options.request()?;
@@ -221,34 +196,10 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
             .for_letter(view, &options.unasked, None)
             .await
             .or_fail("could not find out whether the letter is about the whole order")?;
+        letter.facts.searches.clone_from(&order.searches);
         letter.coverage.unasked = options.unasked();
         request.gaps.clone_from(&letter.gaps);
         known = Some(letter);
-    }
-
-    for (found, order) in options.found.iter().zip(options.order.iter().cycle()) {
-        let found = bailiwick_casework::correspondence::found::load(found)?;
-        if !found.is_whole() {
-            request.is_search_partial = true;
-            continue;
-        }
-
-        let key = pseudonym_key(&caller.profile, found.jurisdiction)?;
-        let order = read_order(order)?;
-        let counts = bailiwick_casework::found::count_accounts(&[found], &order, &key);
-        request.later_users.extend(
-            counts
-                .iter()
-                .filter(|(_, count)| count.is_only_other_times)
-                .map(|(address, count)| (*address, count.found)),
-        );
-
-        request.other_users.extend(
-            counts
-                .into_iter()
-                .filter(|(_, count)| count.is_only_other_ports())
-                .map(|(address, count)| (address, count.other_ports)),
-        );
     }
 
     let text = Box::pin(write(caller, options, &sources, &request, known.as_ref())).await?;

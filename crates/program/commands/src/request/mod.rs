@@ -7,6 +7,7 @@
 pub mod accounts;
 mod denial;
 pub mod letter;
+mod letter_order;
 mod narrow;
 pub mod new;
 mod other_parts;

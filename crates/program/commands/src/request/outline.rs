@@ -4,13 +4,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::gate::{Ask, say, waits_for_mail};
 use bailiwick_casework::profile::{policies_for, pseudonym_key};
 use bailiwick_casework::same_case::{is_stated_withdrawn, refusing_places, silent_places};
 use bailiwick_casework::sources::{Omissions, Sources};
-use bailiwick_casework::standing::{Cause, Standing};
+use bailiwick_casework::standing::{Cause, Obstacle, Standing};
 use bailiwick_casework::whole_order::WholeOrder;
 use bailiwick_client::related::was_answered;
 use bailiwick_daemon::failure::Failure;
@@ -21,7 +20,9 @@ use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::RequestState;
 
+use super::denial::{check_addressee, explain};
 use super::letter::LetterOptions;
+use super::letter_order::LetterOrder;
 use crate::caller::Caller;
 use crate::desk::{has_unread_mail, held_back};
 use crate::options::instant;
@@ -57,11 +58,17 @@ pub(super) async fn run(
     caller: &Caller,
     options: &LetterOptions,
     view: &RequestView,
-    [file, out]: [&Path; 2],
+    order: &LetterOrder,
+    out: &Path,
 ) -> Result<(), Failure> {
     let profile = &caller.profile;
-    let said = OrderSaid::read(file)?;
-    super::denial::check_addressee(caller, &said, view)?;
+    let said = &order.said;
+
+    // The letter lists the order's targets even if it only refuses them.
+    if said.targets.is_empty() {
+        return Err(explain(Obstacle::NoOrderText, Some(view)));
+    }
+    check_addressee(caller, said, view)?;
 
     let policies = policies_for(profile, view.request.forum);
     let refusing = refusing_places(&policies, view);
@@ -77,13 +84,12 @@ pub(super) async fn run(
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
 
-    let searches = options.searches(caller, file).await?;
     let policies: Vec<&Policy> = policies.iter().collect();
     let sources = Sources {
         cluster: &caller.cluster,
         policies: &policies,
         keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
-        order: &said,
+        order: said,
     };
 
     let mut requests = Vec::new();
@@ -103,6 +109,7 @@ pub(super) async fn run(
         .await
         .or_fail(NOT_FOUND)?;
     facts.silent.clone_from(&silent);
+    facts.searches.clone_from(&order.searches);
 
     let (dispensable, silent): (Vec<_>, Vec<_>) = silent
         .into_iter()
@@ -130,9 +137,9 @@ pub(super) async fn run(
     let whole = WholeOrder {
         heading,
         language: said.letter_language(profile, options.language, Some(view))?,
-        order: &said,
+        order: said,
         requests: &requests,
-        searches: &searches,
+        searches: &order.searches,
         policies: &policies,
     };
     let mut outline = whole.outline(&facts);
@@ -154,7 +161,10 @@ pub(super) async fn run(
         ("outline", Ask::Outline(&outline))
     };
 
-    let statement = say(&facts, ask).map_err(|_| held_back("the answer is held back"))?;
+    let statement = say(&facts, ask).map_err(|obstacle| match obstacle {
+        Obstacle::UnreadMail => held_back("the answer is held back"),
+        _ => explain(obstacle, Some(view)),
+    })?;
     report_missing(&standing);
     write_new(out, &statement.into_bytes())?;
     caller.output.fields(&[(name, out.display().to_string())]);

@@ -175,7 +175,7 @@ fn describe_steps_after_approval(
         format!(
             "no records of that time can be searched: there are none, they were stored without search tokens, or \
              their keys are destroyed too soon (try fewer --days). If nobody is found elsewhere, \
-             write to the authority once the search has ended: bailiwick request letter {id}"
+             write to the authority once the search has ended: bailiwick request letter {id} --order {order}"
         )
     } else {
         format!(

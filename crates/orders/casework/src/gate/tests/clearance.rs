@@ -1,6 +1,6 @@
 //! Tests when an order counts as cleared, and which of its requests can clear it.
 
-use bailiwick_answer::order::{Matches, SearchReport, Status};
+use bailiwick_answer::order::{SearchReport, Status};
 use bailiwick_types::RequestState::{Approved, HeldForAuthority, Recalled, Triage};
 use bailiwick_types::Role;
 
@@ -148,40 +148,5 @@ fn a_jurisdiction_is_answered_by_a_request_or_by_a_search_for_all_targets() {
         known.targets = targets.iter().copied().map(String::from).collect();
         known.notes.as_mut().unwrap().left_out.insert(code("FR"));
         assert_eq!(known.unanswered_place(), expected, "{targets:?}");
-    }
-}
-
-#[test]
-fn an_empty_search_answers_the_whole_order_only_if_all_its_targets_are_known() {
-    let searched = search("DE", Delivered);
-    let mut known = facts(std::slice::from_ref(&searched));
-    known.lead = None;
-    known.search_lead = Some(code("DE"));
-
-    let beside_other_type = order(NUMBER);
-    let complete = OrderSaid {
-        identifiers: vec![NUMBER.to_owned()],
-        ..order(NUMBER)
-    };
-
-    for (order, is_whole) in [
-        (complete, true),
-        (beside_other_type, false),
-        (OrderSaid::default(), false),
-    ] {
-        known.targets.clone_from(&order.targets);
-        let coverage = Coverage::default();
-        let language = Language::English;
-        let reply = Reply::nobody_found(&searched, language).unwrap();
-        let content = content(&order, &searched, &coverage, reply, language);
-        let letter = say(&known, Ask::Letter(content))
-            .unwrap()
-            .into_letter()
-            .text;
-
-        let claims_whole = letter.contains("We have carried out your order.");
-        assert_eq!(claims_whole, is_whole, "{letter}");
-        assert_eq!(letter.contains("part of your order"), !is_whole, "{letter}");
-        assert!(!letter.contains("separately"), "{letter}");
     }
 }

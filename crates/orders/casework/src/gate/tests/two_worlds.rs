@@ -239,6 +239,7 @@ impl World<'_> {
 
         Facts {
             notes: Some(notes),
+            has_order_text: true,
             ..Facts::new(&targets, requests, &story.leads(), Timestamp(0))
         }
     }

@@ -154,7 +154,7 @@ pub(super) fn letter_commands(draft: &OrderDraft) -> impl Iterator<Item = String
     draft.found.iter().filter_map(|(jurisdiction, text)| {
         let search = FoundFile::parse(text).ok()?.request;
         Some(format!(
-            "bailiwick request letter {} --order ORDER --jurisdiction {jurisdiction} --code data_not_held",
+            "bailiwick request letter {} --order ORDER --found FOUND --jurisdiction {jurisdiction} --code data_not_held",
             &search.to_string()[..8]
         ))
     })

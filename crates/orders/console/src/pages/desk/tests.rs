@@ -331,7 +331,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
         &page,
         &[
             Language::English.of(desk::NOBODY_FOUND),
-            "letter 04040404 --order ORDER --jurisdiction DE --code data_not_held",
+            "letter 04040404 --order ORDER --found FOUND --jurisdiction DE --code data_not_held",
         ],
     );
     assert!(!page.text.contains(&button), "{}", page.text);
