@@ -13,11 +13,12 @@ use crate::texts::retention as text;
 pub struct RetentionLimit {
     /// The kind of record.
     pub kind: Category,
-    /// The number of days for which the policy keeps such records.
-    pub days: u32,
+    /// The number of days for which the policy keeps such records. If it states none, they are lost
+    /// with their keys.
+    pub days: Option<u32>,
     /// Whether those days count from the end of a phone number.
     pub counts_from_end: bool,
-    /// The start of the first minute that was not due for deletion.
+    /// The start of the first minute that was certainly not due for deletion.
     pub kept_from: Timestamp,
 }
 
@@ -25,11 +26,20 @@ impl RetentionLimit {
     /// Returns the limit if it can have removed records of a period that starts at `from`, for a
     /// search at `searched_at`. It depends on the policy alone, so it reveals no record or hold.
     pub fn affecting(
-        terms: &RetentionTerms,
+        terms: Option<&RetentionTerms>,
         kind: Category,
         from: Timestamp,
         searched_at: Timestamp,
     ) -> Option<Self> {
+        let Some(terms) = terms else {
+            return Some(Self {
+                kind,
+                days: None,
+                counts_from_end: false,
+                kept_from: searched_at,
+            });
+        };
+
         let days = terms.of(kind).max;
         let kept_from = searched_at.minus(DAY * days).minute().end();
         let is_phone = kind == Category::Phone;
@@ -37,7 +47,7 @@ impl RetentionLimit {
         let affects_any_period = is_phone && !terms.keeps_numbers_in_use;
         (from < kept_from || affects_any_period).then_some(Self {
             kind,
-            days,
+            days: Some(days),
             counts_from_end: is_phone && terms.keeps_numbers_in_use,
             kept_from,
         })
@@ -45,19 +55,26 @@ impl RetentionLimit {
 
     /// Returns the reservation of a result from the jurisdiction `place`.
     pub fn describe(&self, place: Jurisdiction, language: Language) -> String {
+        let Some(days) = self.days else {
+            return match self.kind {
+                Category::Ip => text::unstated_addresses(language, place.as_str()),
+                Category::Phone => text::unstated_numbers(language, place.as_str()),
+            };
+        };
+
         let rule = match self.kind {
             Category::Ip => text::addresses,
             Category::Phone if self.counts_from_end => text::ended_numbers,
             Category::Phone => text::confirmed_numbers,
         };
 
-        let unit = match self.days {
+        let unit = match days {
             1 => text::DAY,
             _ => text::DAYS,
         };
 
         let instant = self.kept_from.to_string();
-        let days = format!("{} {}", self.days, language.of(unit));
+        let days = format!("{days} {}", language.of(unit));
         let time = instant.get(11..16).unwrap_or_default();
         let rule = rule(
             language,
@@ -87,7 +104,7 @@ mod tests {
                 phone: kept,
                 keeps_numbers_in_use,
             };
-            RetentionLimit::affecting(&terms, kind, at(from), now)
+            RetentionLimit::affecting(Some(&terms), kind, at(from), now)
         };
 
         let deleted = "2026-07-03T00:25:00Z";

@@ -22,6 +22,10 @@ use crate::found::FoundFile;
 pub struct AnswerLimits {
     /// The limits of retention that can affect the request, or the search before it.
     pub(crate) retention: Vec<RetentionLimit>,
+    /// The limits of a policy that states no retention. They have a field of their own, because a
+    /// recipient of 1.7.0 cannot read a limit without days.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) unstated_retention: Vec<RetentionLimit>,
     /// The start of the period, if the order asks for everything on record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) unsearched_before: Option<Timestamp>,
@@ -63,9 +67,13 @@ impl AnswerLimits {
             None
         };
 
+        let (retention, unstated_retention) = affecting(custody, starts.collect(), now)
+            .into_iter()
+            .partition(|limit| limit.days.is_some());
         Self {
-            retention: affecting(custody, starts.collect(), now),
-            number_retention,
+            retention,
+            unstated_retention,
+            number_retention: number_retention.filter(|limit| limit.days.is_some()),
             unsearched_before: ordered.unsearched_before(),
             ..Self::default()
         }
@@ -159,7 +167,7 @@ fn affecting(
             .filter(|(asked, _)| *asked == kind)
             .map(|(_, from)| *from)
             .min()?;
-        RetentionLimit::affecting(terms.as_ref()?, kind, from, searched_at)
+        RetentionLimit::affecting(terms.as_ref(), kind, from, searched_at)
     };
     Category::ALL.into_iter().filter_map(limit_for).collect()
 }
@@ -184,12 +192,35 @@ mod tests {
             request.scope[0].categories = Category::ALL.to_vec();
             request.scope[0].from = now.minus(DAY * days_ago).minute();
             let limits = retention_of(&[&policy], &request, None, now);
-            Vec::from_iter(limits.iter().map(|limit| limit.days))
+            Vec::from_iter(limits.iter().filter_map(|limit| limit.days))
         };
 
         assert!(kinds(364, Purpose::History).is_empty());
         assert_eq!(kinds(366, Purpose::History), [365]);
         assert_eq!(kinds(2000, Purpose::History).len(), 2);
         assert_eq!(kinds(2000, Purpose::Search), [365]);
+    }
+
+    #[test]
+    fn a_policy_without_retention_limits_every_answer() {
+        let minimal = include_str!("../../../../config/policies/minimal.toml");
+        let mut text: toml::Table = minimal.parse().expect("a table");
+        text.remove("retention");
+        let policy = Policy::parse(&text.to_string()).expect("a policy");
+        let now = Timestamp(0).plus(DAY * 20_000);
+        let mut request = view_about(&[SubjectPseudonym([1; 16])]).request;
+        request.jurisdiction = policy.jurisdiction();
+        request.scope[0].categories = vec![Category::Phone];
+        request.scope[0].from = now.minute();
+
+        let limits = retention_of(&[&policy], &request, None, now);
+        let english = bailiwick_answer::language::Language::English;
+        let said: Vec<_> = limits
+            .iter()
+            .map(|limit| limit.describe(policy.jurisdiction(), english))
+            .collect();
+        let expected = "In FR we keep a phone number only for a limited time after we have stored \
+                        it. It is then deleted, even if the account still has it.";
+        assert_eq!(said, [expected]);
     }
 }

@@ -482,7 +482,7 @@ fn the_retention_does_not_show_a_request_whose_result_is_hidden() {
     let with_limit = |part: Part, day: u64| Part {
         retention: vec![RetentionLimit {
             kind: Category::Phone,
-            days: 180,
+            days: Some(180),
             counts_from_end: true,
             kept_from: Timestamp::from_seconds(day * 86_400),
         }],

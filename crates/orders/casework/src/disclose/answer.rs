@@ -397,7 +397,7 @@ impl Answer {
                 former_holders: Vec::new(),
                 gaps: note.limits.gaps,
                 is_search_partial: note.limits.is_search_partial,
-                retention: note.limits.retention,
+                retention: [note.limits.retention, note.limits.unstated_retention].concat(),
                 may_lack_records: false,
                 unreadable_records: 0,
                 has_retractions: false,

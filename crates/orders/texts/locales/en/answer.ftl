@@ -798,6 +798,12 @@ retention-ended-numbers = In { $place } we keep a phone number for { $days } aft
 # Values: $place, $days, $day, $time
 retention-confirmed-numbers = In { $place } we keep a phone number for { $days } after its reported time. At the time of our search, that meant times from { $day }, { $time } UTC.
 
+# Values: $place
+retention-unstated-addresses = In { $place } we keep IP addresses only for a limited time after we have stored them. They are then deleted.
+
+# Values: $place
+retention-unstated-numbers = In { $place } we keep a phone number only for a limited time after we have stored it. It is then deleted, even if the account still has it.
+
 retention-older = Older ones are deleted unless they have been preserved.
 retention-day = day
 retention-days = days

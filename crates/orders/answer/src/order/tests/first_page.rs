@@ -367,7 +367,7 @@ fn a_gap_and_the_retention_are_named_although_somebody_was_found() {
     ];
     let retention = vec![RetentionLimit {
         kind: Category::Phone,
-        days: 180,
+        days: Some(180),
         counts_from_end: true,
         kept_from: at("2026-06-23T10:01:00Z"),
     }];

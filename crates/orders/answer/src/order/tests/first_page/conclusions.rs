@@ -20,7 +20,7 @@ fn last_cover(accounts: &[&str], kinds: &[Category]) -> Cover {
         }),
         retention: vec![RetentionLimit {
             kind: Category::Ip,
-            days: 180,
+            days: Some(180),
             counts_from_end: false,
             kept_from: at("2026-06-23T10:06:00Z"),
         }],

@@ -254,7 +254,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
         |answer| {
             answer.cover.retention.push(RetentionLimit {
                 kind: Category::Ip,
-                days: 45,
+                days: Some(45),
                 counts_from_end: false,
                 kept_from: at("2026-11-05T10:06:00Z"),
             });
