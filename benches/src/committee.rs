@@ -128,7 +128,13 @@ impl Committee {
         let mut first_entry = self.profile.trust_of(JURISDICTIONS[0].0.parse()?)?;
         first_entry.jurisdiction = jurisdiction;
         let today = Timestamp::from_seconds(now().seconds() / DAY * DAY);
-        let call = plan(&first_entry, today, 2, 30, command_key()?)?;
+        let call = plan(
+            &first_entry,
+            today,
+            2,
+            bailiwick_envelope::schedule::DAY * 30,
+            command_key()?,
+        )?;
         let periods = call.periods.len();
         let draft = operator.call_for_keys(call).await?;
 

@@ -27,6 +27,7 @@ pub mod shared;
 mod size;
 pub mod socket;
 pub mod thieves;
+pub mod unstated_retention;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::BufRead;
@@ -40,12 +41,12 @@ use anyhow::{Context, ensure};
 use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput};
 use bailiwick_api::evidence::ReadCiphertext;
 use bailiwick_casework::disclose::opened::disclosed;
-use bailiwick_casework::profile::pseudonym_key;
+use bailiwick_casework::profile::{pseudonym_key, read_policy};
 use bailiwick_client::intake::Intake;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::{CallFailure, Cluster, ClusterOptions, TrustFile};
 use bailiwick_commands::request::read;
-use bailiwick_commands::setup::{NodesFile, read_new_policy};
+use bailiwick_commands::setup::NodesFile;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_devcluster::ceremony::wait_ready;
 use bailiwick_devcluster::certificates::Authority;
@@ -215,8 +216,7 @@ pub async fn cluster_with_partitions_in(
 
     let (code, region, _) = JURISDICTIONS[place];
     let jurisdiction = code.parse()?;
-    let policy =
-        read_new_policy(&running.stage.layout.policy(code), jurisdiction).map_err(failed)?;
+    let policy = read_policy(&running.stage.layout.policy(code), jurisdiction).map_err(failed)?;
     operator
         .create_partitioned(
             jurisdiction,
@@ -282,6 +282,7 @@ fn build(binary: &str, size: Size, committee: Threshold) -> anyhow::Result<Stage
     let binary = PathBuf::from(binary);
     let mut stage =
         Stage::build_with(committee, None, free_ports()?, keep, binary).map_err(failed)?;
+    unstated_retention::apply(stage.layout.root())?;
     size.apply(&mut stage.layout)?;
     Ok(stage)
 }

@@ -35,6 +35,7 @@ use bailiwick_devcluster::renewal::Renewal;
 use bailiwick_devcluster::stage::home;
 use bailiwick_policy::checklist::QUESTIONS;
 use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::unstated_retention::certify_first_keys;
 use bailiwick_tests::{
     PATIENCE, Running, Size, blank_cluster_of, eventually, failed, files, offsets_of,
 };
@@ -85,20 +86,19 @@ struct Story {
     cluster: Running,
     clocks: Clocks,
     program: String,
-    keep_days: &'static str,
 }
 
 impl Story {
     /// Starts a cluster with French keys for four days. Each day's keys are destroyed `keep_days`
     /// days later.
-    async fn begin(keep_days: &'static str) -> anyhow::Result<Self> {
+    async fn begin(keep_days: u32) -> anyhow::Result<Self> {
         Self::prepared(Size::France, keep_days, |_| Ok(())).await
     }
 
     /// Starts a cluster as `begin` does, and lets `prepare` change its folder before anything runs.
     async fn prepared(
         size: Size,
-        keep_days: &'static str,
+        keep_days: u32,
         prepare: impl Fn(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
         turn().await;
@@ -109,18 +109,16 @@ impl Story {
             cluster,
             clocks,
             program,
-            keep_days,
         };
-        story.certify()?;
+        certify_first_keys(&story.cluster, 4, keep_days).await?;
         story.cluster.stage.set_up(|_| {}).await.map_err(failed)?;
         Ok(story)
     }
 
     /// Certifies French keys for four days, starting today.
     fn certify(&self) -> anyhow::Result<()> {
-        let days = ["--days", "4", "--keep-days", self.keep_days];
-        let certify = [&["key", "certify", JURISDICTIONS[0].0][..], &days].concat();
-        self.done(OPERATOR, &certify).map(drop)
+        self.done(OPERATOR, &["key", "certify", FRANCE, "--days", "4"])
+            .map(drop)
     }
 
     /// Certifies French keys for `days` days, starting at `day`.
@@ -128,10 +126,8 @@ impl Story {
         let day = day.to_string();
         let (date, _) = day.split_once('T').context("a day")?;
         let days = days.to_string();
-        let certify = ["key", "certify", FRANCE, "--from", date];
-        let days = ["--days", &days, "--keep-days", self.keep_days];
-        self.done(OPERATOR, &[&certify[..], &days].concat())
-            .map(drop)
+        let certify = ["key", "certify", FRANCE, "--from", date, "--days", &days];
+        self.done(OPERATOR, &certify).map(drop)
     }
 
     /// Runs the program. Returns its output as JSON, or as a string if it is not JSON, or its error
@@ -398,7 +394,7 @@ async fn nothing_is_lost_at_a_boundary(story: &Story, inflow: &mut Inflow) -> an
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_end_on_time_and_no_record_is_lost_at_a_boundary() -> anyhow::Result<()> {
-    let mut story = Story::begin("1").await?;
+    let mut story = Story::begin(1).await?;
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     a_period_ends_on_time(&mut story).await.context("ends")?;
     story.cluster.ready(RESTORED).await?;

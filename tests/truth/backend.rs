@@ -151,16 +151,14 @@ pub(crate) fn may_be_erased(world: &World, event: &Event) -> bool {
 /// Returns whether the manual allows this refusal.
 fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     let account = &world.accounts[event.account];
-    let is_too_old = |place, at| world.is_past_retention(place, at, Stage::Orders);
+    let is_too_old = |at| world.is_past_retention(at, Stage::Orders);
     match reason {
         "erased" => may_be_erased(world, event),
-        "past_retention" if event.body["ip"].is_object() => ["DE", "FR"]
-            .into_iter()
-            .any(|place| event.body["residence"] == place && is_too_old(place, event.at)),
+        "past_retention" if event.body["ip"].is_object() => is_too_old(event.at),
         "past_retention" => account.holdings.iter().any(|holding| {
             let next = holding.confirmations.iter().find(|at| **at > event.at);
             holding.confirmations.contains(&event.at)
-                && is_too_old(holding.place, next.copied().unwrap_or(holding.until()))
+                && is_too_old(next.copied().unwrap_or(holding.until()))
         }),
         // A development cluster has that jurisdiction's empty group from the start. The others have
         // deleted the account.

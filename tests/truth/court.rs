@@ -455,11 +455,10 @@ impl Court<'_> {
         for account in &self.story.world.accounts {
             let holdings = account.holdings.iter().filter(|holding| {
                 order.places.contains(&holding.place)
-                    && !self.story.world.is_past_retention(
-                        holding.place,
-                        holding.retention_start(),
-                        Stage::Orders,
-                    )
+                    && !self
+                        .story
+                        .world
+                        .is_past_retention(holding.retention_start(), Stage::Orders)
                     && (matches!(holding.end, End::Moved(_))
                         || holding.forged_end.or(holding.forged_move).is_some()
                         || holding.has_late_end

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::random::Random;
 use crate::time::{DAY, HOUR, MINUTE, Time, Window, iso, minute};
 use crate::timeline::{self, Stage};
-use crate::world::{Account, End, Holding, KEPT_IN_DE, Login, Place, World};
+use crate::world::{Account, End, Holding, Login, Place, RETENTION, World};
 
 const ACCOUNTS: usize = 40;
 /// The backend sends nothing about the last few accounts until most orders have been issued.
@@ -133,7 +133,7 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
     moments[1] = now - 55 * MINUTE;
 
     // The retention of this minute passes between the first delivery and the orders.
-    moments[3] = minute(now - KEPT_IN_DE - random.between(2 * HOUR, DAY));
+    moments[3] = minute(now - RETENTION - random.between(2 * HOUR, DAY));
     let mut generator = Generator {
         random,
         story: Story {
@@ -557,7 +557,7 @@ impl Generator<'_> {
                 .find(|holding| world.must_keep_holding(account, holding));
             let is_needed = first.is_some_and(|first| first.start() == event.at)
                 || event.route == Route::Deletions
-                || world.is_past_retention("DE", event.at, Stage::Orders);
+                || world.is_past_retention(event.at, Stage::Orders);
             if chosen.contains(&event.account) && event.at < first_day && is_needed {
                 event.stage = Stage::History;
             }

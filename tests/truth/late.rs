@@ -9,7 +9,7 @@ use crate::generator::{Event, Route};
 use crate::retraction::WEEK;
 use crate::time::{MINUTE, Time, iso};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, KEPT_IN_DE, World};
+use crate::world::{Account, End, Holding, RETENTION, World};
 
 /// How many numbers end in this way.
 const LATE_ENDS: usize = 4;
@@ -33,7 +33,7 @@ impl Backend<'_> {
             // In half of the worlds, the ends are dated further back than the retention if they can
             // be.
             if self.story.seed % 4 < 2 {
-                moment -= KEPT_IN_DE;
+                moment -= RETENTION;
             }
             let Some(holding) = self.story.world.accounts[index].holdings.last_mut() else {
                 continue;

@@ -14,7 +14,7 @@ use crate::sentences::{Claim, Notes, Sentence};
 use crate::tally::{Case, Class};
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, KEPT_IN_DE, Place, World};
+use crate::world::{Account, End, Holding, Place, RETENTION, World};
 
 /// What has been read of the table so far.
 #[derive(Default)]
@@ -202,7 +202,7 @@ impl Results {
                 judge.meet(Case::Restored, "");
             }
 
-            let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
+            let kept_from = judge.world.during(Stage::Orders).from - RETENTION;
             if is_at_home && order.forum == "DE" && order.window_of(target).from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
                 let is_stated = claims.iter().any(|claim| self.says(target, None, *claim));
@@ -754,19 +754,17 @@ impl<'a, 'b> Row<'a, 'b> {
                 )
             }
             (Claim::CountedSeparately, _) => (order.searched.len() > 1, Class::Summary),
-            (Claim::KeptAddresses | Claim::KeptNumbers, [place, days, from]) => {
+            (Claim::KeptAddresses | Claim::KeptNumbers, [_, days, from]) => {
                 let searched = world.during(Stage::Orders);
                 let is_true = (searched.from..searched.to)
                     .step_by(MINUTE as usize)
                     .any(|at| {
-                        let kept = at - KEPT_IN_DE;
+                        let kept = at - RETENTION;
                         *from == format!("{}, {}", long_date(kept), &iso(kept)[11..16])
                     });
 
                 (
-                    is_true
-                        && (*place == "DE" || world.searches_abroad)
-                        && days.parse() == Ok(KEPT_IN_DE / DAY),
+                    is_true && days.parse() == Ok(RETENTION / DAY),
                     Class::Summary,
                 )
             }

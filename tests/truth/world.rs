@@ -10,8 +10,8 @@ use crate::timeline::Stage;
 /// A jurisdiction.
 pub(crate) type Place = &'static str;
 
-/// The European policy keeps a login for this long, and a number for this long after its end.
-pub(crate) const KEPT_IN_DE: i64 = 180 * DAY;
+/// Every policy of a development cluster keeps a login for this long, and a number for this long after its end.
+pub(crate) const RETENTION: i64 = 180 * DAY;
 
 /// How an account stopped having a number in one jurisdiction. It may keep the number after a move.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -285,8 +285,8 @@ impl World {
     }
 
     /// Returns whether a record whose age counts from `at` may be too old by the end of a stage.
-    pub(crate) fn is_past_retention(&self, place: Place, at: Time, stage: Stage) -> bool {
-        (place == "DE" || self.searches_abroad) && at < self.during(stage).to - KEPT_IN_DE
+    pub(crate) fn is_past_retention(&self, at: Time, stage: Stage) -> bool {
+        at < self.during(stage).to - RETENTION
     }
 
     fn is_held(&self, account: &Account, place: Place, at: Time) -> bool {
@@ -356,7 +356,7 @@ impl World {
         };
         at > account.erased_until
             && (is_held || at > account.erased_today)
-            && !self.is_past_retention(place, until, tested)
+            && !self.is_past_retention(until, tested)
     }
 
     pub(crate) fn must_keep_holding(&self, account: &Account, holding: &Holding) -> bool {

@@ -318,7 +318,16 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
         let trust = profile.trust_of(america).map_err(failed)?;
         let day = |seconds: u64| Timestamp::from_seconds(seconds / 86_400 * 86_400);
         let tomorrow = day(bailiwick_client::now().seconds() + 86_400);
-        let call = |key: u8| plan(&trust, tomorrow, 2, 30, CommandKey([key; 16])).map_err(failed);
+        let call = |key: u8| {
+            plan(
+                &trust,
+                tomorrow,
+                2,
+                bailiwick_envelope::schedule::DAY * 30,
+                CommandKey([key; 16]),
+            )
+            .map_err(failed)
+        };
 
         // The rogue plan has five real approvers and an intruder. All of them offer keys, because
         // the real ones do not yet know who else takes part.

@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use bailiwick_daemon::files::read_signing_key;
-use bailiwick_devcluster::layout::{EDGE, INTAKE, VAULTS};
+use bailiwick_devcluster::ceremony::create;
+use bailiwick_devcluster::layout::{EDGE, INTAKE, OPERATOR, VAULTS};
 use bailiwick_envelope::IdentityKey;
 use bailiwick_shard::CommandVersion;
 use bailiwick_storage::{
@@ -15,6 +16,7 @@ use bailiwick_storage::{
 };
 use bailiwick_tests::importing::{Import, import_file};
 use bailiwick_tests::joiner::operated;
+use bailiwick_tests::unstated_retention::certify_first_keys;
 use bailiwick_tests::{PATIENCE, Running, eventually, failed, prepared_blank_cluster};
 use bailiwick_types::store::Table;
 use serde_json::json;
@@ -40,10 +42,12 @@ async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
     let nodes = layout.root().join("nodes.toml").display().to_string();
     operated(cluster, binary(), &["operator", "init", "--nodes", &nodes]).await?;
 
-    let policy = layout.policy("FR").display().to_string();
-    let create = ["operator", "jurisdiction", "create", "FR", "--region", "eu"];
-    let create = [&create[..], &["--policy", &policy]].concat();
-    operated(cluster, binary(), &create).await?;
+    // The command would refuse this policy, which states no retention.
+    let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
+    let operator = cluster.stage.operator().map_err(failed)?;
+    create(layout, &reach, &operator, "FR", "eu")
+        .await
+        .map_err(failed)?;
 
     let key = IdentityKey::of(&read_signing_key(&layout.key(EDGE))?).to_string();
     let edge = ["operator", "enrol", "edge", "FR", EDGE, "--key", &key];
@@ -58,8 +62,7 @@ async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
     let card = layout.recipient_card().display().to_string();
     let recipient = ["operator", "enrol", "recipient", "FR", "--card", &card];
     operated(cluster, binary(), &recipient).await?;
-    operated(cluster, binary(), &["key", "certify", "FR", "--days", "2"]).await?;
-    Ok(())
+    certify_first_keys(cluster, 2, 30).await
 }
 
 /// Waits until this version of the commands is in force, and exactly the vaults in `behind` block a

@@ -12,9 +12,10 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use bailiwick_api::hold::{HoldStep, HoldView};
 use bailiwick_casework::holds;
+use bailiwick_casework::profile::read_policy;
 use bailiwick_client::erasure::erase_subject;
 use bailiwick_client::holds::{decide_hold, read_hold};
-use bailiwick_commands::setup::{NodesFile, read_new_policy};
+use bailiwick_commands::setup::NodesFile;
 use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::change::PreservationPhase;
@@ -99,7 +100,7 @@ async fn cluster_in_both_regions(program: &str) -> anyhow::Result<Running> {
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
 
-    let policy = read_new_policy(&cluster.stage.layout.policy("FR"), home()).map_err(failed)?;
+    let policy = read_policy(&cluster.stage.layout.policy("FR"), home()).map_err(failed)?;
     let regions = vec!["eu".parse()?, "us".parse()?];
     operator
         .create_partitioned(home(), regions, 3, PARTITIONS, policy.digest())

@@ -171,7 +171,7 @@ impl Story {
 #[tokio::test(flavor = "multi_thread")]
 async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow::Result<()> {
     let page = Instructions::read()?;
-    let mut story = Story::prepared(Size::Full, "3", |_| Ok(())).await?;
+    let mut story = Story::prepared(Size::Full, 3, |_| Ok(())).await?;
     let folder = tempfile::tempdir()?;
     std::os::unix::fs::symlink(&story.program, folder.path().join("bailiwick"))?;
     story.put("old", "192.0.2.7")?;
@@ -296,7 +296,7 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
 /// command that the page gives makes storing records possible again.
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
-    let mut story = Story::prepared(Size::Full, "3", |_| Ok(())).await?;
+    let mut story = Story::prepared(Size::Full, 3, |_| Ok(())).await?;
     story.put("before", "192.0.2.1")?;
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let months = Duration::from_secs(40 * DAY);

@@ -21,6 +21,7 @@ use bailiwick_envelope::certificate::VerifiedCertificate;
 use bailiwick_envelope::evidence::Ciphertexts;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tests::clocks::Clocks;
+use bailiwick_tests::unstated_retention::certify_first_keys;
 use bailiwick_tests::{Size, blank_cluster_of, eventually, failed};
 use bailiwick_threshold::{
     OpeningError, SelectedRecord, VerifiedPartial, open_partial, open_records,
@@ -53,7 +54,7 @@ impl Story {
         prepare: impl Fn(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
         let committee = Threshold::new(NEEDED, MEMBERS)?;
-        let story = Self::in_france(committee, "3", start_later, prepare).await?;
+        let story = Self::in_france(committee, 3, start_later, prepare).await?;
         story.cluster.ready(EDGE).await?;
         Ok(story)
     }
@@ -62,7 +63,7 @@ impl Story {
     /// `start_later`.
     pub(super) async fn in_france(
         committee: Threshold,
-        keep_days: &'static str,
+        keep_days: u32,
         start_later: &[&str],
         prepare: impl Fn(&Path) -> anyhow::Result<()>,
     ) -> anyhow::Result<Self> {
@@ -75,9 +76,8 @@ impl Story {
             cluster,
             clocks,
             program,
-            keep_days,
         };
-        story.certify()?;
+        certify_first_keys(&story.cluster, 4, keep_days).await?;
         Ok(story)
     }
 

@@ -307,7 +307,7 @@ async fn backups_bring_nothing_back(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
-    let mut story = Story::prepared(Size::France, "1", wrap_keys).await?;
+    let mut story = Story::prepared(Size::France, 1, wrap_keys).await?;
     let certified = midnight(story.clocks.now()).plus(4 * A_DAY);
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
 

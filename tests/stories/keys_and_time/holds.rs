@@ -255,7 +255,6 @@ pub(super) async fn begin(prepare: impl Fn(&Path) -> anyhow::Result<()>) -> anyh
         cluster: cluster_of(Size::Europe, &program, prepare).await?,
         clocks,
         program,
-        keep_days: "1",
     })
 }
 

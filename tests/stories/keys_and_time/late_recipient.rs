@@ -16,7 +16,7 @@ const RESTARTED: &str = "workflow-1";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_answer_waits_for_a_recipient_who_comes_late() -> anyhow::Result<()> {
-    let mut story = Story::begin("30").await?;
+    let mut story = Story::begin(30).await?;
     story.put("early", "192.0.2.7")?;
     let from = story.ago(60);
     let to = story.ago(1);

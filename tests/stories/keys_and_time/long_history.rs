@@ -69,7 +69,7 @@ async fn days_pass(story: &Story, today: Timestamp) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> {
-    let story = Story::in_france(usual_committee(), "365", &[EDGE], outlast_a_quarter).await?;
+    let story = Story::in_france(usual_committee(), 365, &[EDGE], outlast_a_quarter).await?;
     let today = midnight(story.clocks.now());
     for day in (FIRST_CERTIFIED..u32::from(DAYS)).step_by(CERTIFIED as usize) {
         story.certify_from(today.plus(A_DAY * day), u64::from(CERTIFIED))?;

@@ -81,7 +81,7 @@ impl Story {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Result<()> {
-    let mut story = Story::begin("30").await?;
+    let mut story = Story::begin(30).await?;
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
 
@@ -117,7 +117,7 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
-    let mut story = Story::begin("30").await?;
+    let mut story = Story::begin(30).await?;
     story.put("old", "192.0.2.6")?;
     let between = story.clocks.now();
     story.put("old", "192.0.2.7")?;

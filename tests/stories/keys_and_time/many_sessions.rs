@@ -137,7 +137,7 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
         Err(_) => (SESSIONS, PATIENCE),
     };
 
-    let mut story = Story::begin("3").await?;
+    let mut story = Story::begin(3).await?;
     let sessions = many_sessions(&mut story, count).await?;
     lose_a_machine(&mut story).await?;
 

@@ -26,7 +26,7 @@ async fn shows(story: &Story, margin: i64, state: &str) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_a_replacement_restores_the_margin_and_it_needs_no_order() -> anyhow::Result<()> {
-    let mut story = Story::begin("3").await?;
+    let mut story = Story::begin(3).await?;
     story.put("old", "192.0.2.7")?;
     shows(&story, 1, "ready").await?;
 

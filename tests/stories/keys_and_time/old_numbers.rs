@@ -282,7 +282,6 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
         cluster: cluster_with_partitions_in(Size::Europe, &program, 1, 2, |_| Ok(())).await?,
         clocks,
         program,
-        keep_days: "1",
     };
 
     // The first lasting period has a number in the second partition only, and the next has none.

@@ -423,7 +423,7 @@ async fn remove_for_cause(story: &mut Story) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn members_change_and_old_records_open() -> anyhow::Result<()> {
-    let mut story = Story::begin("3").await?;
+    let mut story = Story::begin(3).await?;
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     every_quorum_opens(&story.cluster).await?;
     story.put("old", "192.0.2.7")?;

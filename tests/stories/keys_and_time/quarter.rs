@@ -29,7 +29,7 @@ fn two_cases(story: &Story) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_quarter_that_is_over_is_reported_without_its_cases() -> anyhow::Result<()> {
-    let story = Story::prepared(Size::Europe, "200", outlast_a_quarter).await?;
+    let story = Story::prepared(Size::Europe, 200, outlast_a_quarter).await?;
     two_cases(&story)?;
     let quarter = Quarter::of(story.clocks.now());
     let folder = tempfile::tempdir()?;

@@ -144,7 +144,7 @@ async fn a_wrong_trust_file_stops_nobody(story: &mut Story) -> anyhow::Result<()
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_follow_a_policy_whose_retention_changes() -> anyhow::Result<()> {
     let prepare = |root: &Path| replace(root, &policy(1, SHORT)?).map(drop);
-    let mut story = Story::prepared(Size::Europe, "5", prepare).await?;
+    let mut story = Story::prepared(Size::Europe, 5, prepare).await?;
     let fits = "is kept as the policy says";
     story.what_is_stored_now(fits).await?;
 

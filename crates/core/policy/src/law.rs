@@ -15,8 +15,6 @@
 //! [safeguards]        escalate_every_case escalate_case_types speech_offences refused_offences
 //!                     dual_criminality require_suspect require_terms_violation
 //! [notice]            inform_subject gag_max_days
-//! [retention]         phone_counts_from
-//! [retention.ip|phone]  min_days max_days
 //! [report]            band suppress_below
 //! ```
 //! Periods run from the log time of receipt, except that those of `notify` run from the
@@ -240,40 +238,6 @@ pub struct Notice {
     pub gag_max_days: u32,
 }
 
-/// The retention period for one kind of record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct RetentionPeriod {
-    /// The number of days for which the law forbids erasing a record, or zero if it does not.
-    pub min_days: u32,
-    /// The number of days after which a record must be erased.
-    pub max_days: u32,
-}
-
-/// The event from which a phone number's retention counts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum CountsFrom {
-    /// The number's last confirmation. The number is deleted even if the account still has it.
-    #[default]
-    Confirmation,
-    /// The number's end. The number stays for as long as the account has it.
-    End,
-}
-
-/// The retention periods for both kinds of record.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Retention {
-    /// The retention period for IP addresses.
-    pub ip: RetentionPeriod,
-    /// The retention period for phone numbers.
-    pub phone: RetentionPeriod,
-    /// The event from which the retention of a phone number counts.
-    #[serde(default)]
-    pub phone_counts_from: CountsFrom,
-}
-
 /// How the quarterly report shows counts of this forum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -297,8 +261,6 @@ pub struct Law {
     pub safeguards: Safeguards,
     /// The terms for informing the subject.
     pub notice: Notice,
-    /// How long records are kept.
-    pub retention: Retention,
     /// How the report shows counts.
     pub report: Report,
 }
@@ -331,7 +293,7 @@ impl Law {
             })
     }
 
-    /// Takes the sections that describe the law, such as `[instruments]` and `[retention]`, out of
+    /// Takes the sections that describe the law, such as `[instruments]` and `[notice]`, out of
     /// a policy file and validates them. Returns `None` if the file has no instruments. A file must
     /// have all of these sections or none.
     pub(crate) fn from_sections(file: &mut PolicyFile) -> Result<Option<Self>, PolicyError> {
@@ -349,9 +311,11 @@ impl Law {
                 .take()
                 .ok_or_else(|| missing("safeguards"))?,
             notice: file.notice.ok_or_else(|| missing("notice"))?,
-            retention: file.retention.ok_or_else(|| missing("retention"))?,
             report: file.report.ok_or_else(|| missing("report"))?,
         };
+        if file.retention.is_none() {
+            return Err(missing("retention"));
+        }
         law.check()?;
 
         for (name, instrument) in &law.instruments {
@@ -399,18 +363,6 @@ impl Law {
             self.notice.gag_max_days.saturating_mul(24),
         )?;
 
-        for (name, kept) in [
-            ("retention.ip", self.retention.ip),
-            ("retention.phone", self.retention.phone),
-        ] {
-            if kept.max_days == 0 || kept.min_days > kept.max_days {
-                return Err(field(
-                    name,
-                    "max_days must be at least 1, and not less than min_days",
-                ));
-            }
-        }
-
         if self.report.band == 0 {
             return Err(field(
                 "report.band",
@@ -422,7 +374,7 @@ impl Law {
     }
 }
 
-/// Rejects sections such as `[safeguards]` and `[retention]` in a policy without instruments,
+/// Rejects sections such as `[safeguards]` and `[notice]` in a policy without instruments,
 /// because they would appear to apply but have no effect.
 fn check_absent(file: &PolicyFile) -> Result<(), PolicyError> {
     let stated = [
@@ -430,7 +382,6 @@ fn check_absent(file: &PolicyFile) -> Result<(), PolicyError> {
         ("preservation", file.preservation.is_some()),
         ("safeguards", file.safeguards.is_some()),
         ("notice", file.notice.is_some()),
-        ("retention", file.retention.is_some()),
         ("report", file.report.is_some()),
     ];
     match stated.into_iter().find(|(_, stated)| *stated) {

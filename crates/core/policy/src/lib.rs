@@ -46,6 +46,7 @@ pub mod reason;
 pub mod register;
 #[cfg(feature = "full")]
 pub mod replay;
+pub mod retention;
 #[cfg(feature = "full")]
 pub mod revision;
 pub mod rule;

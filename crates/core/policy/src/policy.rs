@@ -16,7 +16,8 @@
 //! [search]   kinds = ["phone", "ip"]   max_minutes = 10          max_people = 1
 //! ```
 //! Without `[search]`, an order must name accounts. The digest is `H("policy", the file's bytes)`.
-//! [`crate::law`] lists the additional sections of a policy with instruments.
+//! [`crate::retention`] describes `[retention]`, and [`crate::law`] lists the additional sections
+//! of a policy with instruments.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,8 +29,9 @@ use bailiwick_types::{Category, Digest, Jurisdiction, Name, Role, Slot, Timestam
 use serde::Deserialize;
 
 use crate::european::check_european;
-use crate::law::{Instrument, Intake, Law, Notice, Preservation, Report, Retention, Safeguards};
+use crate::law::{Instrument, Intake, Law, Notice, Preservation, Report, Safeguards};
 use crate::order::Order;
+use crate::retention::Retention;
 use crate::rule::RuleId;
 use crate::vocabulary::{DataCategory, Extent, IssuerKind};
 
@@ -233,6 +235,10 @@ impl Policy {
             check_search(search, &file.limits)?;
         }
 
+        if let Some(retention) = &file.retention {
+            retention.check()?;
+        }
+
         check_unverified(text, &file.unverified)?;
         let law = Law::from_sections(&mut file)?;
         check_european(&file.reach, law.as_ref())?;
@@ -322,6 +328,11 @@ impl Policy {
             .search
             .as_ref()
             .is_some_and(|search| search.kinds.contains(&kind))
+    }
+
+    /// Returns how long records are kept, or `None` if they stay until their keys are destroyed.
+    pub fn retention(&self) -> Option<Retention> {
+        self.file.retention
     }
 
     /// Returns the instruments and their accompanying sections, or `None` if the policy checks only

@@ -6,8 +6,9 @@ use bailiwick_envelope::proposal::{
     KeptDays, PolicyStatement, PolicyTerms, PreservationTerms, RetentionTerms,
 };
 
-use crate::law::{Law, RetentionPeriod};
+use crate::law::Law;
 use crate::policy::Policy;
+use crate::retention::{CountsFrom, Retention, RetentionPeriod};
 
 impl Policy {
     /// Returns the policy's digest, version and terms, which two people must agree on to bring it
@@ -16,29 +17,32 @@ impl Policy {
         PolicyStatement {
             digest: self.digest(),
             version: self.version(),
-            terms: self.law().map(terms).unwrap_or_default(),
+            terms: PolicyTerms {
+                preservation: self.law().map(preservation_terms),
+                retention: self.retention().map(retention_terms),
+            },
         }
     }
 }
 
-fn terms(law: &Law) -> PolicyTerms {
+fn preservation_terms(law: &Law) -> PreservationTerms {
+    let preservation = law.preservation;
+    PreservationTerms {
+        initial_days: preservation.initial_days,
+        extension_days: preservation.extension_days,
+        extensions: preservation.extensions,
+        quorum: preservation.quorum,
+    }
+}
+
+fn retention_terms(retention: Retention) -> RetentionTerms {
     let kept = |period: RetentionPeriod| KeptDays {
         min: period.min_days,
         max: period.max_days,
     };
-    let preservation = law.preservation;
-
-    PolicyTerms {
-        preservation: Some(PreservationTerms {
-            initial_days: preservation.initial_days,
-            extension_days: preservation.extension_days,
-            extensions: preservation.extensions,
-            quorum: preservation.quorum,
-        }),
-        retention: Some(RetentionTerms {
-            ip: kept(law.retention.ip),
-            phone: kept(law.retention.phone),
-            keeps_numbers_in_use: law.retention.phone_counts_from == crate::law::CountsFrom::End,
-        }),
+    RetentionTerms {
+        ip: kept(retention.ip),
+        phone: kept(retention.phone),
+        keeps_numbers_in_use: retention.phone_counts_from == Some(CountsFrom::End),
     }
 }

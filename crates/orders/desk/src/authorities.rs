@@ -144,17 +144,14 @@ fn check_retention(change: &Change) -> Result<(), Problem> {
     let Change::Policy(policy) = change else {
         return Ok(());
     };
-    policy
-        .terms
-        .retention
-        .as_ref()
-        .map(Retention::of_terms)
-        .transpose()
-        .map(drop)
-        .map_err(|error| {
-            let reason = format!("{error}, so no keys can be made for its records");
-            Problem::input("change.retention", "range", &reason)
-        })
+    let Some(terms) = &policy.terms.retention else {
+        let reason = "a new policy must state how long records are kept";
+        return Err(Problem::input("change.retention", "malformed", reason));
+    };
+    Retention::of_terms(terms).map(drop).map_err(|error| {
+        let reason = format!("{error}, so no keys can be made for its records");
+        Problem::input("change.retention", "range", &reason)
+    })
 }
 
 impl Desk {

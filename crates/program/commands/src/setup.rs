@@ -99,13 +99,36 @@ pub fn check_retention(policy: &Policy) -> Result<(), String> {
     retention.map(drop).map_err(why)
 }
 
+/// Works like [`check_retention`] for a policy that is not in force yet. It must state how long
+/// records are kept, and whether phone numbers stay while they are in use.
+///
+/// # Errors
+/// Returns the missing field with an example, or the reason why no keys can be made.
+pub fn check_new_retention(policy: &Policy) -> Result<(), String> {
+    let Some(retention) = policy.retention() else {
+        return Err(
+            "retention: missing, so every record would be lost with its keys. A new \
+                    policy must have [retention], as in config/policies/minimal.toml"
+                .to_owned(),
+        );
+    };
+    if retention.phone_counts_from.is_none() {
+        return Err(
+            "retention.phone_counts_from: missing. Write \"end\" to keep a phone number \
+                    while its account has it, or \"confirmation\" to delete it even then"
+                .to_owned(),
+        );
+    }
+    check_retention(policy)
+}
+
 /// Reads and checks a policy that is about to be put into force.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that names the file and the problem.
 pub fn read_new_policy(path: &Path, jurisdiction: Jurisdiction) -> Result<Policy, Failure> {
     let policy = read_policy(path, jurisdiction)?;
-    check_retention(&policy).or_usage(
+    check_new_retention(&policy).or_usage(
         format!("{} cannot be put into force", path.display()),
         "correct `retention`",
     )?;

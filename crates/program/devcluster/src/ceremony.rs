@@ -9,16 +9,16 @@
 
 use std::time::Duration;
 
-use bailiwick_casework::profile::Profile;
+use bailiwick_casework::profile::{Profile, read_policy};
 use bailiwick_ceremony::ServedJurisdiction;
 use bailiwick_client::Cluster;
 use bailiwick_client::operator::Operator;
 use bailiwick_commands::bootstrap;
 use bailiwick_commands::caller::Caller;
 use bailiwick_commands::connect;
-use bailiwick_commands::key::certify::{certify, plan_for};
+use bailiwick_commands::key::certify::{certify, plan_by};
 use bailiwick_commands::key::{DAY, lasting};
-use bailiwick_commands::setup::{NodesFile, read_new_policy, recipient};
+use bailiwick_commands::setup::{NodesFile, recipient};
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::probe::get;
 use bailiwick_envelope::IdentityKey;
@@ -34,6 +34,8 @@ use super::people::PANEL;
 
 /// The number of days that a development cluster's key certificate covers.
 const DAYS: u16 = 7;
+/// How long keys are kept in a folder that 1.7.0 created. Two of its policies state no retention.
+const LIFETIME_OF_1_7_0: Duration = Duration::from_secs(30 * DAY);
 /// The timeout for the approvers to sign a key certificate.
 const CERTIFY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout for a service to become ready.
@@ -64,9 +66,7 @@ pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(),
         .into_iter()
         .collect::<Result<_, _>>()?;
     if certified.contains(&true) {
-        tell(format!(
-            "key certificates of {DAYS} days signed by all members of both committees"
-        ));
+        tell("key certificates signed by all members of both committees".to_owned());
     }
 
     Ok(())
@@ -128,7 +128,7 @@ pub fn create<'a>(
 ) -> LocalBoxFuture<'a, Result<(), Failure>> {
     Box::pin(async move {
         let path = layout.policy(code);
-        read_new_policy(&path, jurisdiction(code))?;
+        read_policy(&path, jurisdiction(code))?;
         let served = ServedJurisdiction {
             code: jurisdiction(code),
             regions: vec![name(region)],
@@ -189,7 +189,7 @@ pub fn enrol<'a>(
             operator.enrol(jurisdiction, who).await.or_fail(&what)?;
         }
 
-        let policy = read_new_policy(&layout.policy(jurisdiction.as_str()), jurisdiction)?;
+        let policy = read_policy(&layout.policy(jurisdiction.as_str()), jurisdiction)?;
         operator
             .change_policy(jurisdiction, policy.statement())
             .await
@@ -214,9 +214,10 @@ async fn certify_one(
         .flat_map(|logged| &logged.certificate.body.periods)
         .any(|period| period.not_before <= now && now < period.not_after);
 
+    let trust = profile.trust_of(jurisdiction)?;
     if !covers {
         let today = Timestamp::from_seconds(now.seconds() - now.seconds() % DAY);
-        let plan = plan_for(profile, jurisdiction, (today, DAYS), None)?;
+        let plan = plan_by(&trust, profile, today, DAYS, Some(LIFETIME_OF_1_7_0))?;
         certify(operator, &plan, CERTIFY_TIMEOUT, |_| {}).await?;
         bootstrap::wait_for_root(&connect::cluster(profile)?, jurisdiction, CERTIFY_TIMEOUT)
             .await?;
@@ -226,7 +227,6 @@ async fn certify_one(
         return Ok(!covers);
     }
 
-    let trust = profile.trust_of(jurisdiction)?;
     let time = now..now.plus(Duration::from_secs(DAY));
     Ok(lasting::cover(operator, &trust, time, CERTIFY_TIMEOUT, |_| {}).await? || !covers)
 }

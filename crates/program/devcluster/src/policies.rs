@@ -17,8 +17,15 @@ pub const SEARCHED: &str = DRILLED;
 pub(crate) const ABROAD: &str = "FR";
 
 /// The shipped European policy, which checks the content of orders. The other jurisdictions'
-/// policies only set quorums and limits.
+/// policies only set quorums, limits and retention.
 const EUROPEAN: &str = include_str!("../../../../config/policies/EU.toml");
+
+/// The retention of the jurisdictions that do not have the European policy. It has the same periods.
+pub const RETENTION: &str = r#"[retention]
+phone_counts_from = "end"
+ip = { min_days = 0, max_days = 180 }
+phone = { min_days = 0, max_days = 180 }
+"#;
 
 /// The provider's own office, which passes on users' requests for their own data in [`DRILLED`].
 pub const PRIVACY_OFFICE: &str = "privacy-office";
@@ -113,6 +120,7 @@ max_window_minutes = 528480
 max_records = 100000
 last_address = "identification"
 
+{RETENTION}
 [reach]
 forums = ["{code}"]
 authorities = ["{authority}"]
@@ -126,6 +134,14 @@ mod tests {
     use bailiwick_policy::Policy;
 
     use super::*;
+
+    #[test]
+    fn every_jurisdiction_keeps_numbers_while_they_are_in_use() {
+        for (code, _, authority) in JURISDICTIONS {
+            let policy = Policy::parse(&policy(code, authority)).unwrap();
+            assert!(policy.statement().terms.keeps_numbers_in_use(), "{code}");
+        }
+    }
 
     #[test]
     fn the_drilled_policy_is_the_shipped_one_and_knows_drills() {

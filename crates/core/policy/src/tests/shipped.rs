@@ -248,7 +248,7 @@ fn the_european_figures() {
     );
     assert_eq!(policy.in_force().to_string(), "2026-08-18T00:00:00Z");
 
-    let kept = shipped("FR").law().unwrap().retention;
+    let kept = shipped("FR").retention().unwrap();
     assert_eq!((kept.ip.min_days, kept.phone.min_days), (365, 5 * 365));
     assert!(shipped("AE").law().unwrap().safeguards.escalate_every_case);
 }

@@ -24,6 +24,7 @@ use futures::future::LocalBoxFuture;
 use tokio::time::Instant;
 
 use super::policy_terms::ensure_terms_stated;
+use super::sealing_keys::SealingKeys;
 use super::{DAY, lasting};
 use crate::caller::Caller;
 use crate::health::assess_one;
@@ -42,10 +43,6 @@ pub struct CertifyOptions {
     /// The first day (YYYY-MM-DD, UTC); defaults to today.
     #[arg(long, value_name = "DATE")]
     pub from: Option<String>,
-    /// Days from the end of a period until its private keys are destroyed; defaults to the
-    /// jurisdiction's policy, or else to 30. Approvers sign only what their own policy allows.
-    #[arg(long)]
-    pub keep_days: Option<u16>,
     /// How many seconds to wait for the approvers. They can still sign after that.
     #[arg(long, default_value_t = 120)]
     pub wait_seconds: u64,
@@ -53,10 +50,6 @@ pub struct CertifyOptions {
     #[arg(long)]
     pub dry_run: bool,
 }
-
-/// The default number of days from the end of a daily key period until its keys are destroyed. It
-/// applies if the policy sets no retention.
-const KEEP_DAYS: u16 = 30;
 
 /// The minimum number of weekly key periods in one certificate, which is a quarter of a year. A
 /// certificate must be kept as long as the records of its last period, and a jurisdiction can hold
@@ -79,12 +72,14 @@ const MAX_POLL_INTERVAL: Duration = Duration::from_secs(1);
 pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(), Failure> {
     let jurisdiction = options.code;
     let from = first_day(options.from.as_deref())?;
-    let plan = plan_for(
-        &caller.profile,
-        jurisdiction,
-        (from, options.days),
-        options.keep_days,
-    )?;
+    let operator = caller.operator();
+    let trust = caller.profile.trust_of(jurisdiction)?;
+    let certificates = operator
+        .certificates(jurisdiction)
+        .await
+        .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
+    let previous = SealingKeys::new(&certificates, None).lifetime();
+    let plan = plan_by(&trust, &caller.profile, from, options.days, previous)?;
 
     let keeps_numbers = lasting::are_needed(&caller.profile, jurisdiction);
     if options.dry_run {
@@ -99,11 +94,9 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
 
     ensure_terms_stated(caller, jurisdiction).await?;
     let wait = Duration::from_secs(options.wait_seconds);
-    let operator = caller.operator();
     let id = certify(&operator, &plan, wait, |line| terminal::note(&line)).await?;
     if keeps_numbers {
         let time = from.max(bailiwick_client::now())..plan.not_after;
-        let trust = caller.profile.trust_of(jurisdiction)?;
         lasting::cover(&operator, &trust, time, wait, |line| terminal::note(&line)).await?;
     }
 
@@ -189,47 +182,30 @@ fn first_day(from: Option<&str>) -> Result<Timestamp, Failure> {
     )
 }
 
-/// Builds a request for keys. `period` is the start time and the number of days to cover.
-///
-/// If `keep_days` is given, the keys are daily and are kept for that many days. Otherwise the
-/// policy in the profile's folder sets their periods and lifetime.
+/// Builds a request for keys that cover `days` days. The policy in the profile's folder sets their
+/// periods and lifetime. If it states no retention, the keys are daily, and get the lifetime of the
+/// `previous` ones.
 ///
 /// # Errors
 /// [`Failure`] (usage) when the policy or trust file cannot be used, or there are too many days.
-pub fn plan_for(
-    profile: &Profile,
-    jurisdiction: Jurisdiction,
-    period: (Timestamp, u16),
-    keep_days: Option<u16>,
-) -> Result<CallForKeys, Failure> {
-    let (from, days) = period;
-    plan_by(
-        &profile.trust_of(jurisdiction)?,
-        profile,
-        from,
-        days,
-        keep_days,
-    )
-}
-
-/// Works like `plan_for`, but takes the jurisdiction's entry of a trust file that has already been
-/// read.
-pub(crate) fn plan_by(
+pub fn plan_by(
     trust: &JurisdictionTrust,
     profile: &Profile,
     from: Timestamp,
     days: u16,
-    keep_days: Option<u16>,
+    previous: Option<Duration>,
 ) -> Result<CallForKeys, Failure> {
     let jurisdiction = trust.jurisdiction;
     let key = command_key()?;
-    let retention = match keep_days {
-        Some(_) => None,
-        None => retention(profile, jurisdiction)?,
-    };
-
-    let Some(retention) = retention else {
-        return plan(trust, from, days, keep_days.unwrap_or(KEEP_DAYS), key);
+    let Some(retention) = retention(profile, jurisdiction)? else {
+        let lifetime = previous.ok_or_else(|| {
+            Failure::usage(
+                format!("no keys were requested for {jurisdiction}"),
+                "its policy has no [retention], and no earlier keys show how long to keep new ones",
+                "state the retention in a new version of the policy",
+            )
+        })?;
+        return plan(trust, from, days, lifetime, key);
     };
 
     let length = (retention.period().as_secs() / DAY) as usize;
@@ -244,7 +220,7 @@ pub(crate) fn plan_by(
         format!("cannot certify {days} days"),
         "give --days within that, and certify again later",
     )?;
-    let mut call = plan(trust, from, 1, KEEP_DAYS, key)?;
+    let mut call = plan(trust, from, 1, retention.maximum(), key)?;
     call.not_after = periods.last().map_or(from, |last| last.not_after);
     call.periods = periods
         .iter()
@@ -265,7 +241,7 @@ pub(crate) fn retention(
         return Err(Failure::usage(
             format!("no keys were requested for {jurisdiction}"),
             "the policy says how long keys are kept, and the profile has no folder of policies",
-            "add `policies` to the profile, or give --keep-days if the policy has no retention",
+            "add `policies` to the profile",
         ));
     }
 
@@ -285,7 +261,7 @@ pub(crate) fn retention(
 }
 
 /// Builds a request for keys for `days` daily key periods, addressed to the approvers in the
-/// caller's own trust file.
+/// caller's own trust file. Each period's keys are destroyed `lifetime` after its end.
 ///
 /// # Errors
 /// [`Failure`] (usage) when there are too many or no days, or the trust file's roster is invalid.
@@ -293,7 +269,7 @@ pub fn plan(
     trust: &JurisdictionTrust,
     from: Timestamp,
     days: u16,
-    keep_days: u16,
+    lifetime: Duration,
     key: CommandKey,
 ) -> Result<CallForKeys, Failure> {
     if days == 0 || usize::from(days) > CERTIFICATE_PERIODS {
@@ -305,13 +281,8 @@ pub fn plan(
     }
 
     let day = |number: u64| Timestamp::from_seconds(from.seconds() + number * DAY);
-    let periods = (0..u64::from(days)).map(|number| {
-        (
-            day(number),
-            day(number + 1),
-            day(number + 1 + u64::from(keep_days)),
-        )
-    });
+    let periods = (0..u64::from(days))
+        .map(|number| (day(number), day(number + 1), day(number + 1).plus(lifetime)));
 
     Ok(CallForKeys {
         key,
@@ -524,14 +495,14 @@ mod tests {
         let trust: bailiwick_client::TrustFile = toml::from_str(&trust).unwrap();
         let trust = &trust.jurisdictions[0];
         let from = first_day(Some("2026-11-24")).unwrap();
-        let plan = plan(trust, from, 7, 30, CommandKey([1; 16])).unwrap();
+        let plan = plan(trust, from, 7, schedule::DAY * 30, CommandKey([1; 16])).unwrap();
         assert_eq!(plan.periods.len(), 7);
         let (begin, end, erase) = plan.periods[0];
         assert_eq!((begin, end.seconds() - begin.seconds()), (from, DAY));
         assert_eq!(erase.seconds() - end.seconds(), 30 * DAY);
         assert_eq!(plan.periods[6].1, plan.not_after);
         assert_eq!(plan.workflow.members.len(), 3);
-        assert!(self::plan(trust, from, 41, 30, CommandKey([1; 16])).is_err());
+        assert!(self::plan(trust, from, 41, schedule::DAY, CommandKey([1; 16])).is_err());
     }
 
     /// Builds an operator's profile with the sample trust file. `policies` is an optional extra
@@ -546,35 +517,45 @@ mod tests {
         Profile::parse(&text, &folder).unwrap()
     }
 
+    fn french_plan(policies: &str, previous: Option<Duration>) -> Result<CallForKeys, Failure> {
+        let profile = profile(policies);
+        let trust = profile.trust_of("FR".parse().unwrap())?;
+        plan_by(
+            &trust,
+            &profile,
+            first_day(Some("2026-11-24"))?,
+            28,
+            previous,
+        )
+    }
+
     /// The French policy keeps IP addresses for a year and phone numbers for five. Numbers have
     /// keys of their own, so they do not prolong those of addresses.
     #[test]
     fn weekly_keys_stay_within_the_certificate_limit() {
-        let france = "FR".parse().unwrap();
-        let from = first_day(Some("2026-11-24")).unwrap();
-        let plan = plan_for(
-            &profile("policies = \"policies\""),
-            france,
-            (from, 28),
-            None,
-        )
-        .unwrap();
+        let plan = french_plan("policies = \"policies\"", None).unwrap();
         assert_eq!(plan.periods.len(), 13);
-        let lives = (plan.periods[12].2.seconds() - from.seconds()) / DAY;
+        let lives = (plan.periods[12].2.seconds() - plan.not_before.seconds()) / DAY;
         assert_eq!(lives, 13 * 7 + 365);
         assert!(lives.div_ceil(13 * 7) < bailiwick_types::limits::LIVE_CERTIFICATES as u64);
     }
 
     #[test]
     fn how_long_keys_are_kept_is_not_guessed() {
-        let france = "FR".parse().unwrap();
-        let from = first_day(Some("2026-11-24")).unwrap();
-        let blind = profile("");
-        let refused = plan_for(&blind, france, (from, 7), None).unwrap_err();
-        assert!(refused.remedy.contains("--keep-days"), "{refused}");
-        let (_, end, erase_by) = plan_for(&blind, france, (from, 7), Some(60))
-            .unwrap()
-            .periods[0];
+        let previous = Some(schedule::DAY * 60);
+        let refused = french_plan("", previous).unwrap_err();
+        assert!(refused.remedy.contains("`policies`"), "{refused}");
+
+        let minimal = include_str!("../../../../../config/policies/minimal.toml");
+        let mut policy: toml::Table = minimal.parse().unwrap();
+        policy.remove("retention").unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("FR.toml"), policy.to_string()).unwrap();
+        let policies = format!("policies = '{}'", folder.path().display());
+
+        let refused = french_plan(&policies, None).unwrap_err();
+        assert!(refused.why.contains("no [retention]"), "{refused}");
+        let (_, end, erase_by) = french_plan(&policies, previous).unwrap().periods[0];
         assert_eq!(erase_by.seconds() - end.seconds(), 60 * DAY);
     }
 }

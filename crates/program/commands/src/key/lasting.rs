@@ -77,7 +77,7 @@ pub(super) async fn next_call(
     let call = CallForKeys {
         not_after: period.not_after,
         periods: vec![(period.not_before, period.not_after, period.erase_by)],
-        ..plan(trust, period.not_before, 1, 1, command_key()?)?
+        ..plan(trust, period.not_before, 1, Duration::ZERO, command_key()?)?
     };
     Ok(Some((call, certificates)))
 }

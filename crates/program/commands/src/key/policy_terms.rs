@@ -26,11 +26,7 @@ pub(super) async fn ensure_terms_stated(
     caller: &Caller,
     jurisdiction: Jurisdiction,
 ) -> Result<(), Failure> {
-    // With --keep-days there may be no policy to compare with.
-    let Ok(policy) = caller.profile.policy(jurisdiction, None) else {
-        return Ok(());
-    };
-
+    let policy = caller.profile.policy(jurisdiction, None)?;
     let what = format!("no keys were requested for {jurisdiction}");
     let page = register::read_register_page(&caller.cluster, jurisdiction, None)
         .await
@@ -93,7 +89,11 @@ mod tests {
 
         let created = |policy: &PolicyStatement| page(policy.digest, PolicyTerms::default());
         assert!(!has_terms(&created(&european), &european));
-        assert!(has_terms(&created(&minimal), &minimal), "it has none");
+        let without_terms = PolicyStatement {
+            terms: PolicyTerms::default(),
+            ..minimal
+        };
+        assert!(has_terms(&created(&minimal), &without_terms), "it has none");
 
         let stated = page(european.digest, european.terms);
         assert!(has_terms(&stated, &european));

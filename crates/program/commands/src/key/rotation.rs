@@ -327,11 +327,8 @@ async fn rotate_ordinary(
 
     // If the policy sets no retention, new keys get the lifetime of the previous ones, regardless
     // of which approvers signed those.
-    let keep_days = SealingKeys::new(&certificates, None)
-        .lifetime()
-        .filter(|_| matches!(retention, Ok(None)))
-        .and_then(|life| u16::try_from(life.as_secs() / DAY).ok());
-    let call = match plan_by(trust, &caller.profile, from, options.days, keep_days) {
+    let previous = SealingKeys::new(&certificates, None).lifetime();
+    let call = match plan_by(trust, &caller.profile, from, options.days, previous) {
         Ok(call) => call,
         Err(failure) => return row(Some(keys_until), failure.why, true),
     };

@@ -20,7 +20,7 @@ use super::regions::{self, RegionOption};
 use crate::confirmation::{ConfirmOptions, ensure_yes};
 use crate::output::Output;
 use crate::roster::succession::Leaving;
-use crate::setup::check_retention;
+use crate::setup::check_new_retention;
 
 const WHAT: &str = "nothing was admitted";
 
@@ -250,13 +250,13 @@ fn change_jurisdictions(
     organisation: &mut Organisation,
     options: &AdmitOptions,
 ) -> Result<(), Failure> {
+    let served = organisation.roster().jurisdictions.clone();
     let policies: Vec<_> = options
         .policies
         .iter()
-        .map(|path| read_policy(path))
+        .map(|path| read_policy(path, &served))
         .collect::<Result<_, _>>()?;
     let admitted: Vec<Jurisdiction> = policies.iter().map(|(code, _)| *code).collect();
-    let served = organisation.roster().jurisdictions.clone();
     let mut assigned = regions::assign(&options.regions, &admitted, &served).or_usage(
         WHAT,
         "give each region with its jurisdiction, as in --region DE=eu --region US=us",
@@ -288,11 +288,17 @@ fn change_jurisdictions(
     )
 }
 
-/// Returns the jurisdiction and the text of a valid policy.
-fn read_policy(path: &Path) -> Result<(Jurisdiction, String), Failure> {
+/// Returns the jurisdiction and the text of a valid policy. One that is `served` already need not
+/// state its retention.
+fn read_policy(
+    path: &Path,
+    served: &[ServedJurisdiction],
+) -> Result<(Jurisdiction, String), Failure> {
     let text = read(path)?;
     let policy = Policy::parse(&text).for_file(path)?;
-    check_retention(&policy).or_usage(WHAT, "correct `retention` in the policy")?;
+    if served.iter().all(|entry| entry.policy != text) {
+        check_new_retention(&policy).or_usage(WHAT, "correct `retention` in the policy")?;
+    }
     Ok((policy.jurisdiction(), text))
 }
 

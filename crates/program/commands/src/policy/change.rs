@@ -304,8 +304,6 @@ mod tests {
 
     use super::*;
 
-    /// Records become unreadable when their keys are destroyed, even if the policy sets no
-    /// retention.
     #[test]
     fn a_change_says_when_records_and_open_requests_end() {
         let minimal = include_str!("../../../../../config/policies/minimal.toml");
@@ -314,11 +312,47 @@ mod tests {
         let change = Change::Policy(policy.statement());
         let said = consequences(&change, "in a day", Err(&unknown));
         for part in [
-            "deleted only when their keys are destroyed",
+            "phone records are kept 0 to 90 days after the number ends",
             "have disclosed records opened",
             "nobody answers",
         ] {
             assert!(said.contains(part), "{said}");
+        }
+    }
+
+    #[test]
+    fn a_new_policy_states_its_retention_and_one_in_force_keeps_its_meaning() {
+        let minimal = include_str!("../../../../../config/policies/minimal.toml");
+        let mut silent: toml::Table = minimal.parse().expect("a table");
+        silent.remove("retention");
+        let with_start = |line| minimal.replace("phone_counts_from = \"end\"", line);
+
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("FR.toml");
+        for (text, keeps_numbers, missing) in [
+            (minimal.to_owned(), Some(true), None),
+            (
+                with_start("phone_counts_from = 'confirmation'"),
+                Some(false),
+                None,
+            ),
+            (
+                with_start(""),
+                Some(false),
+                Some("retention.phone_counts_from"),
+            ),
+            (silent.to_string(), None, Some("retention")),
+        ] {
+            let terms = Policy::parse(&text).expect("a policy").statement().terms;
+            let kept = terms.retention.map(|kept| kept.keeps_numbers_in_use);
+            assert_eq!(kept, keeps_numbers);
+
+            std::fs::write(&file, text).expect("written");
+            let refusal = read_new_policy(&file, "FR".parse().expect("a state")).err();
+            let field = refusal
+                .as_ref()
+                .and_then(|refusal| refusal.why.split(':').next());
+            assert_eq!(field, missing);
         }
     }
 

@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_policy::difference::values;
 use bailiwick_policy::law::CategoryTerms;
 use bailiwick_policy::vocabulary::DataCategory;
@@ -13,6 +14,7 @@ use serde::Serialize;
 
 use super::load;
 use crate::output::Output;
+use crate::setup::check_new_retention;
 
 /// The suffix shown after a value that the policy lists as unverified.
 const MARK: &str = " (unverified)";
@@ -114,7 +116,8 @@ fn search_in_words(search: &Search) -> String {
 /// Checks a policy beyond its syntax: a valid file may still permit nothing.
 ///
 /// # Errors
-/// [`Failure`] (usage) when the file is not a policy, (refused) when it can never permit anything.
+/// [`Failure`] (usage) when the file is not a policy, (refused) when it can never permit anything,
+/// or does not state its retention.
 pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
     let (_, policy) = load(path)?;
     let blocks = missing_elements(&policy);
@@ -125,6 +128,11 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
             "add what is missing, or leave it as it is to refuse everything",
         ));
     }
+
+    check_new_retention(&policy).map_err(|why| {
+        let what = format!("{} cannot be put into force", path.display());
+        Failure::refused(what, why, "correct `retention`")
+    })?;
 
     output.fields(&[
         ("file", path.display().to_string()),
@@ -159,21 +167,25 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
 
 /// Describes when phone numbers are deleted under a policy, and the drawback of that rule.
 fn number_retention(policy: &Policy) -> String {
-    match policy.statement().terms.retention {
-        Some(terms) if terms.keeps_numbers_in_use => format!(
-            "kept while the account has them, and deleted {} days after they end. Their keys stay, so both \
-             committees together could still open a deleted number from an older backup",
-            terms.phone.max
-        ),
-        Some(terms) => format!(
-            "WARNING: deleted {} days after they were confirmed, even if the account still has the number. To \
-             keep it, set `phone_counts_from = \"end\"` under [retention]",
-            terms.phone.max
-        ),
-        None => "WARNING: deleted when their keys are destroyed, even if the account still has the number. Only a \
-                 policy with instruments and [retention] can keep it"
-            .to_owned(),
-    }
+    let describe = |terms: RetentionTerms| {
+        let days = terms.phone.max;
+        if terms.keeps_numbers_in_use {
+            format!(
+                "kept while the account has them, and deleted {days} days after they end. Their keys stay, so both \
+                 committees together could still open a deleted number from an older backup"
+            )
+        } else {
+            format!(
+                "deleted {days} days after they were confirmed, even if the account still has the number"
+            )
+        }
+    };
+    policy
+        .statement()
+        .terms
+        .retention
+        .map(describe)
+        .unwrap_or_default()
 }
 
 /// Lists the missing elements that prevent a policy from permitting any request.
@@ -235,16 +247,16 @@ mod tests {
     const EUROPEAN: &str = include_str!("../../../../../config/policies/EU.toml");
 
     #[test]
-    fn the_check_warns_of_lost_numbers_or_states_what_keeping_them_costs() {
+    fn the_check_states_when_numbers_are_deleted_and_what_keeping_them_costs() {
         let said = |text: &str| number_retention(&Policy::parse(text).unwrap());
         let kept = said(EUROPEAN);
         assert!(
             kept.contains("180 days after they end") && kept.contains("older backup"),
             "{kept}"
         );
-        let lost = said(&EUROPEAN.replace("phone_counts_from = \"end\"", ""));
+        let lost = said(&EUROPEAN.replace("from = \"end\"", "from = \"confirmation\""));
         assert!(
-            lost.starts_with("WARNING: deleted 180 days after they were confirmed"),
+            lost.starts_with("deleted 180 days after they were confirmed"),
             "{lost}"
         );
     }
