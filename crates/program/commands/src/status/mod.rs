@@ -10,6 +10,7 @@ mod evidence;
 mod faults;
 mod losses;
 mod margins;
+mod numbers;
 mod older_records;
 mod production;
 mod pseudonym_keys;
@@ -450,6 +451,19 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         document
             .problems
             .extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
+
+        // A group that does not work would make the count wait, and fails the command anyway.
+        if let Some(system) = document
+            .system
+            .as_ref()
+            .filter(|_| document.faults.is_empty())
+        {
+            let rows = system.jurisdictions.iter();
+            let served: Vec<_> = rows.map(|row| row.health.jurisdiction).collect();
+            document
+                .problems
+                .extend(numbers::problems(caller, &served).await);
+        }
 
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
