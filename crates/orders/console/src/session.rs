@@ -63,6 +63,9 @@ pub(crate) struct Review {
     pub(crate) order: Digest,
     /// The keys of the questions about the order and the person's rights.
     pub(crate) questions: BTreeSet<String>,
+    /// Those of them that do not come from a rule, and so are the same in every jurisdiction.
+    pub(crate) common_questions: BTreeSet<String>,
+    pub(crate) is_search: bool,
     pub(crate) subjects: BTreeSet<SubjectPseudonym>,
 }
 

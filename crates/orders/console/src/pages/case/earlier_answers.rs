@@ -1,6 +1,10 @@
 //! Lets a reviewer judge an order once. A further request of the unchanged order leaves out the
 //! judgements that the same reviewer has signed, and cites those approvals. Any doubt brings all
 //! questions back.
+//!
+//! # Security
+//! An order's lead must not learn of its other parts. Neither its page nor its signed answers depend
+//! on a review in another jurisdiction.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +16,7 @@ use bailiwick_envelope::order::attachments_digest;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
 use bailiwick_types::account::number_or_address;
-use bailiwick_types::{Digest, SubjectPseudonym};
+use bailiwick_types::{Digest, Jurisdiction, SubjectPseudonym};
 use futures::future::join_all;
 
 use super::questions::{CITATION, Question, Topic};
@@ -87,7 +91,9 @@ pub(in crate::pages) fn note(visit: &Visit, request_ref: OfRequest, reply: &Case
         visit.session.note_review(Review {
             request_ref,
             order,
-            questions: order_questions(reply),
+            questions: order_questions(reply).map(Question::key).collect(),
+            common_questions: common_questions(reply),
+            is_search: reply.file.request.purpose == Purpose::Search,
             subjects: subjects(&reply.file).unwrap_or_default(),
         });
     }
@@ -101,19 +107,30 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
         return None;
     }
 
-    let signed = visit.session.signed_reviews(order_digest(file)?);
+    let all = visit.session.signed_reviews(order_digest(file)?);
+    let mut signed = all.clone();
+    signed.retain(|(review, _)| may_cite(file, review));
     let last_full = signed
         .iter()
         .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
 
-    let questions = order_questions(reply);
-    if signed[last_full..].iter().any(|(review, _)| {
-        review.questions != questions || review.request_ref.request == file.request.id
-    }) {
+    // Another jurisdiction has its own rules, whose findings are asked in any case.
+    let is_here = |review: &Review| review.request_ref.jurisdiction == file.request.jurisdiction;
+    let questions: BTreeSet<String> = order_questions(reply).map(Question::key).collect();
+    let common = common_questions(reply);
+    let differs = |review: &Review| {
+        review.common_questions != common || (is_here(review) && review.questions != questions)
+    };
+    if signed[last_full..]
+        .iter()
+        .any(|(review, _)| differs(review) || review.request_ref.request == file.request.id)
+    {
         return None;
     }
 
-    let checks: Vec<_> = signed
+    let may_be_lead = signed.iter().all(|(review, _)| is_here(review));
+    let relevant = if may_be_lead { &signed } else { &all };
+    let checks: Vec<_> = relevant
         .iter()
         .map(|(review, _)| is_standing(visit, review.request_ref))
         .collect();
@@ -126,6 +143,18 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
         .skip(last_full)
         .filter(|(_, answers)| Question::Rights.answer(answers).is_some());
     Some(about_people.map(|(review, _)| review).collect())
+}
+
+/// Returns whether a review is of this request's jurisdiction, or of one that ranks before it in the
+/// choice of the order's lead. In the second case, this request cannot be the lead.
+fn may_cite(file: &CaseFile, review: &Review) -> bool {
+    let request = &file.request;
+    let other = review.request_ref.jurisdiction;
+    let rank = |place: Jurisdiction| (place != request.forum, place);
+
+    // A jurisdiction that allows no search cannot lead one.
+    let could_lead = review.is_search || request.purpose != Purpose::Search;
+    other == request.jurisdiction || (could_lead && rank(other) < rank(request.jurisdiction))
 }
 
 /// Returns whether the visitor's approval is logged, and nobody has refused the request or taken a
@@ -155,11 +184,16 @@ fn order_digest(file: &CaseFile) -> Option<Digest> {
     ))
 }
 
-/// Returns the keys of the questions under the first two judgements. They change with the findings.
-fn order_questions(reply: &CaseReply) -> BTreeSet<String> {
+/// Iterates over the questions under the first two judgements. They change with the findings.
+fn order_questions(reply: &CaseReply) -> impl Iterator<Item = Question> {
     [Topic::Order, Topic::Rights]
         .into_iter()
-        .flat_map(|topic| agenda::questions(reply, topic))
+        .flat_map(move |topic| agenda::questions(reply, topic))
+}
+
+fn common_questions(reply: &CaseReply) -> BTreeSet<String> {
+    order_questions(reply)
+        .filter(|question| !matches!(question, Question::Rule(_)))
         .map(Question::key)
         .collect()
 }

@@ -85,6 +85,13 @@ impl Reviewer {
         });
     }
 
+    /// Shows a part in `place` of a German order.
+    fn show_part(&mut self, id: u8, place: &str) {
+        self.show(id, Purpose::Search, 0);
+        self.path = self.path.replace("/DE/", &format!("/{place}/"));
+        self.edit(|file| file.request.jurisdiction = place.parse().expect("a state"));
+    }
+
     async fn page(&self) -> Page {
         self.world.get(&self.path, &self.cookie).await
     }
@@ -221,6 +228,27 @@ async fn an_order_is_judged_once_and_each_found_person_once() {
         .post(&format!("{}/review", ada.path), &fields, &ada.cookie)
         .await;
     assert!(page.text.contains("You answered no"), "{}", page.text);
+}
+
+#[tokio::test]
+async fn a_further_part_cites_the_lead_and_asks_only_what_differs() {
+    let mut ada = Reviewer::new();
+    ada.approve(&THREE).await;
+    ada.show_part(2, "FR");
+    ada.open_rule(2, Reason::SealMayBeRevoked);
+    let finding = format!("q{}", super::Question::Rule(Reason::SealMayBeRevoked).key());
+    let signed = ada.approve(&[&finding, "q-stands"]).await;
+    assert!(signed.contains(&format!("Earlier approval: DE {}\n", "01".repeat(32))));
+}
+
+#[tokio::test]
+async fn the_lead_never_cites_another_part() {
+    let mut ada = Reviewer::new();
+    ada.show_part(2, "FR");
+    ada.approve(&THREE).await;
+    ada.show_part(1, "DE");
+    let signed = ada.approve(&THREE).await;
+    assert!(!signed.contains("Earlier approval"), "{signed}");
 }
 
 #[tokio::test]
