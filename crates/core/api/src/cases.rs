@@ -263,8 +263,8 @@ shapes! {
         /// The time at which the event was logged.
         pub at: Moment,
         /// `arrived`, `typed`, `entered`, `assessed`, `stated`, `panel-decided`, `decided`,
-        /// `confirmed`, `taken-back`, `released`, `not-released`, `refused`, `replaced`, `lapsed`,
-        /// `stopped`, `opened` or `sent`. Later releases may add more.
+        /// `confirmed`, `taken-back`, `released`, `denied`, `not-released`, `refused`, `replaced`,
+        /// `lapsed`, `stopped`, `opened` or `sent`. Later releases may add more.
         pub what: String,
         /// The person or service that acted, if it is known.
         pub by: Option<Name>,

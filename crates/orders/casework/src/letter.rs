@@ -251,6 +251,22 @@ fn reply(
     })
 }
 
+/// Parses the code with which a reviewer or a panel member refuses.
+///
+/// # Errors
+/// [`Failure`] (usage) if the code is unknown, or says that there are no records.
+pub fn decision_code(word: &str) -> Result<RefusalCode, Failure> {
+    let code = refusal_code(word)?;
+    if code.is_for_people() {
+        return Ok(code);
+    }
+    Err(Failure::usage(
+        format!("cannot refuse with the code {word}"),
+        "people judge the order, and not its result",
+        "approve a lawful order even if it has no records, or refuse it with another code",
+    ))
+}
+
 /// Parses a refusal code.
 ///
 /// # Errors

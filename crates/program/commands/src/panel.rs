@@ -4,7 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_casework::letter::refusal_code;
+use bailiwick_casework::letter::decision_code;
 use bailiwick_client::case::PanelPerson;
 use bailiwick_client::named::RequestName;
 use bailiwick_daemon::failure::{Failure, ForFile};
@@ -60,7 +60,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
         let (options, decision) = match verb {
             PanelVerb::Clear(options) => (options, Decision::Approve),
-            PanelVerb::Refuse { review, code } => (review, Decision::Refuse(refusal_code(code)?)),
+            PanelVerb::Refuse { review, code } => (review, Decision::Refuse(decision_code(code)?)),
             PanelVerb::Objections {
                 request,
                 jurisdiction,

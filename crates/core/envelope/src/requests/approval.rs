@@ -68,6 +68,12 @@ worded_enum! {
 }
 
 impl RefusalCode {
+    /// Returns whether a reviewer or a panel member may give this reason. They judge the order, and
+    /// only a cleared denial may say that there are no records.
+    pub fn is_for_people(self) -> bool {
+        self != Self::DataNotHeld
+    }
+
     /// Returns the refusal code with this number.
     pub fn from_code(code: u8) -> Option<Self> {
         Self::ALL

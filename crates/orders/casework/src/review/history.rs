@@ -123,6 +123,9 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
             };
             seat_event(what, signers.name(&look.reviewer), said.role, said.slot)
         }
+        LeafContent::Release(intent) if intent.count == 0 => {
+            seat_event("denied", None, intent.role, intent.slot)
+        }
         LeafContent::Release(intent) => seat_event("released", None, intent.role, intent.slot),
         LeafContent::MemberRefusal(refusal) => {
             let mut event = seat_event("not-released", None, refusal.role, refusal.slot);

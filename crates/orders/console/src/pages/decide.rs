@@ -12,7 +12,7 @@ use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::second_look::{LookAction, SecondLookStatement};
 
 use super::case::earlier_answers::{self, Questionnaire};
-use super::case::facts::{self, describe_selection};
+use super::case::facts;
 use super::case::links::questions_asked;
 use super::case::{Answers, Question, incomplete};
 use super::sign::{SigningPrompt, Statement, path_of, to_sign};
@@ -136,7 +136,8 @@ fn other_statement() -> PageError {
 
 fn describe_in_sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
     let request = &file.request;
-    let records = describe_selection(visit.language, request);
+    let records =
+        crate::words::case::records_to_approve(visit.language, request.count, request.phones);
     let authority = visit.console.authority(&request.authority);
     let targets = file.order.as_ref().map_or(0, |order| order.accounts.len());
     let asked = DecisionSummary {
@@ -170,13 +171,6 @@ pub(super) fn describe_decision(
 fn consequences(language: Language, file: &CaseFile, decision: Decision) -> Vec<String> {
     let now = &file.now;
     let mut lines = vec![language.of(decide::IS_FINAL).to_owned()];
-    if decision == Decision::Approve && file.request.count == 0 {
-        lines.insert(
-            0,
-            language.of(crate::words::case::LEADS_TO_DENIAL).to_owned(),
-        );
-    }
-
     if decision != Decision::Approve {
         if now.panel {
             lines.push(language.of(decide::TO_PANEL).to_owned());
@@ -255,7 +249,7 @@ mod tests {
         let ada = world.cookie();
         let approve = [("decision", "approve"), ("reason", "")];
         let page = review(&world, QUESTIONS.len(), approve, &ada).await;
-        let sentence = "You approve the disclosure of 12 IP address records and 2 phone number records of 1 account to desk-1";
+        let sentence = "You approve the disclosure of any matching records of 1 account to desk-1";
         assert!(page.text.contains(sentence), "{}", page.text);
         assert_eq!(sign(&world, &page, &ada).await.location(), next_case());
 

@@ -18,6 +18,7 @@ use super::standing::{Deadline, Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
 use crate::visit::Visit;
+use crate::words::case::is_unusually_large;
 use crate::words::{self, codes, office, queue};
 
 /// The number of cases on one page.
@@ -59,7 +60,8 @@ struct Row {
     due: Deadline,
     standing: RequestStatus,
     wanted: &'static str,
-    found: String,
+    /// The number of records, if it is unusually large.
+    found: Option<String>,
     /// The approvals that each committee still has to give.
     approvals: Vec<String>,
 }
@@ -187,10 +189,10 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
     let standing = RequestStatus::new(&Reader::new(visit, None), entry);
     let (wanted, found) = match entry.purpose {
         // A search is run only after its approval.
-        Purpose::Search => (codes::purpose(language, entry.purpose), "–".to_owned()),
+        Purpose::Search => (codes::purpose(language, entry.purpose), None),
         _ => (
             codes::category(language, entry.category),
-            queue::records(language, entry.count),
+            is_unusually_large(entry.count).then(|| queue::records(language, entry.count)),
         ),
     };
 

@@ -260,8 +260,7 @@ fn describe_in_sentence(
         );
     };
 
-    let addresses = selection.count.saturating_sub(selection.phones);
-    let records = case::records_of(language, addresses, selection.phones);
+    let records = case::records_to_approve(language, selection.count, selection.phones);
     let asked = DecisionSummary {
         authority: &display_name(&request.authority, None),
         reference: &request.reference,

@@ -24,6 +24,22 @@ pub(crate) const QUESTIONS: [Text; 14] = [
     QUESTION_14,
 ];
 
+/// Returns whether a request has so many records that its reviewers should weigh their number.
+/// Otherwise they judge the order, and not its result.
+pub(crate) fn is_unusually_large(records: u32) -> bool {
+    records > 1_000
+}
+
+/// Describes the records that a decision is about, with their numbers only if those are unusually
+/// large.
+pub(crate) fn records_to_approve(language: Language, records: u32, phones: u32) -> String {
+    if is_unusually_large(records) {
+        records_of(language, records.saturating_sub(phones), phones)
+    } else {
+        language.of(ANY_RECORDS).to_owned()
+    }
+}
+
 /// Formats the numbers of IP address records and phone number records.
 pub(crate) fn records_of(language: Language, addresses: u32, phones: u32) -> String {
     let addresses = (addresses > 0).then(|| address_count(language, addresses));

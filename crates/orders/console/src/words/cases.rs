@@ -62,6 +62,15 @@ pub(crate) fn released_by(language: Language, count: usize) -> String {
     format!("{} {released}", members(language, count))
 }
 
+/// Says that `count` approvers have cleared a denial.
+pub(crate) fn denied_by(language: Language, count: usize) -> String {
+    format!(
+        "{} {}",
+        members(language, count),
+        language.of(DENIAL_CLEARED)
+    )
+}
+
 /// Lists the first few of `total` subjects, and says how many more there are.
 pub(crate) fn some_of(language: Language, named: &[&str], total: usize) -> String {
     match total.saturating_sub(named.len()) {

@@ -65,8 +65,12 @@ pub(super) async fn prepare_decision(
 
 /// Parses a decision, which is either `approve` or a refusal code.
 fn parse_decision(word: &str) -> Result<Decision, Problem> {
-    Decision::from_word(word).ok_or_else(|| {
-        let reason = "neither approve nor the code of a refusal";
+    let is_allowed = |decision: &Decision| match decision {
+        Decision::Approve => true,
+        Decision::Refuse(code) => code.is_for_people(),
+    };
+    Decision::from_word(word).filter(is_allowed).ok_or_else(|| {
+        let reason = "neither approve nor a code with which people may refuse";
         Problem::input("decision", "unknown", reason)
     })
 }

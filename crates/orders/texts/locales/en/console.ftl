@@ -430,6 +430,7 @@ case-counts-from = Your approval counts from
 case-counts-sooner = In an emergency, confirm it with your key file (“bailiwick review confirm”): it then counts at once. Without a key file, you cannot shorten the wait.
 case-look-again = Look again on another device that has your key file: its Bailiwick icon, or “bailiwick review look”, opens a page with what was signed in your name. If you did not decide something, take it back there. If you have no such device, ask whoever runs your organisation's server to look for you.
 case-leads-to-denial = Nothing will be released. If the request passes, the authority is told that nothing was found.
+case-any-records = any matching records
 case-take-back = Take my decision back
 case-answers = Your answers
 case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.
@@ -882,6 +883,7 @@ cases-several-members = committee members
 cases-assessed = checked the order automatically
 cases-released-its-share = released its share
 cases-released-by-other = released their shares
+cases-denial-cleared = confirmed the answer that there are no records
 
 # Says until when a request's records can be opened.
 # Values: $until
@@ -2006,7 +2008,6 @@ queue-all = Open cases
 queue-due = Due
 queue-case = Authority and case
 queue-wanted = Data requested
-queue-found = Found
 queue-more = More cases
 queue-none = No cases are open.
 queue-none-own = Nothing is waiting for you.

@@ -13,7 +13,7 @@ pub mod second_look;
 
 use std::path::PathBuf;
 
-use bailiwick_casework::letter::refusal_code;
+use bailiwick_casework::letter::decision_code;
 use bailiwick_casework::profile::ReviewerSection;
 use bailiwick_casework::review::doubts::Doubts;
 use bailiwick_casework::review::earlier_owner::EarlierOwner;
@@ -172,7 +172,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 reason,
             } => (
                 review,
-                Decision::Refuse(refusal_code(code)?),
+                Decision::Refuse(decision_code(code)?),
                 reason.as_deref(),
             ),
         };

@@ -3,6 +3,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
 use bailiwick_casework::lookup::CaseReply;
+use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::OutcomeKind;
 
 use super::agenda::{rule_question, rule_results};
@@ -22,7 +23,10 @@ pub(super) fn take(
     sections: &mut Vec<Section>,
 ) -> Vec<Fact> {
     let mut evidence = Vec::new();
-    for name in labels(topic) {
+    let request = &reply.file.request;
+    let is_large = request.purpose != Purpose::Search && case::is_unusually_large(request.count);
+    let count = (topic == Topic::Request && is_large).then_some(&case::FOUND);
+    for name in labels(topic).iter().chain(count) {
         for section in sections.iter_mut() {
             evidence.extend(
                 section
@@ -50,6 +54,18 @@ pub(super) fn take(
     evidence
 }
 
+/// Adds to the folded `sections` where each account has records.
+pub(super) fn fold_results(language: Language, reply: &CaseReply, sections: &mut [Section]) {
+    let accounts = reply
+        .records
+        .iter()
+        .map(|account| describe_account(language, account));
+    let results = list(language.of(words::desk::FOUND), accounts);
+    if let Some(last) = sections.last_mut().filter(|_| !results.values.is_empty()) {
+        last.facts.push(results);
+    }
+}
+
 fn labels(topic: Topic) -> &'static [Text] {
     match topic {
         Topic::Order => &[
@@ -71,7 +87,6 @@ fn labels(topic: Topic) -> &'static [Text] {
             case::REQUEST_PERIOD,
             case::ORDER_PERIOD,
             case::PURPOSE,
-            case::FOUND,
         ],
     }
 }
@@ -163,13 +178,9 @@ fn lookups(language: Language, reply: &CaseReply) -> Vec<Fact> {
     let loss = reply
         .may_be_lost
         .then(|| describe_loss(language, &[reply.file.request.jurisdiction]));
-    let records = reply
-        .records
-        .iter()
-        .map(|account| describe_account(language, account));
 
     let mut found = addresses::facts(language, &reply.file, &reply.matches);
-    found.push(list(language.of(words::desk::FOUND), records.chain(loss)));
+    found.push(list(language.of(words::desk::FOUND), loss));
     found.push(list(language.of(case::LAST_ADDRESS), unasked));
     found.extend(links::fact(language, &reply.links));
     found.extend(doubts::fact(language, &reply.doubts));

@@ -164,7 +164,9 @@ impl Answers {
     }
 
     fn refusal(&self, to_panel: bool) -> Result<(Decision, String), OpenInput> {
-        let code = RefusalCode::from_word(self.field("reason")).ok_or(OpenInput::Reason)?;
+        let code = RefusalCode::from_word(self.field("reason"))
+            .filter(|code| code.is_for_people())
+            .ok_or(OpenInput::Reason)?;
         if !to_panel {
             return Ok((Decision::Refuse(code), self.answered_text()));
         }
@@ -278,7 +280,7 @@ fn problem(
 /// reviewers choose them most often.
 fn reasons(visit: &Visit) -> Vec<(&'static str, String)> {
     let first = [RefusalCode::InsufficientInformation, RefusalCode::Overbroad];
-    let is_other = |code: &RefusalCode| !first.contains(code);
+    let is_other = |code: &RefusalCode| code.is_for_people() && !first.contains(code);
     first
         .into_iter()
         .chain(RefusalCode::ALL.into_iter().filter(is_other))

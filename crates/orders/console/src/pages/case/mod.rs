@@ -210,6 +210,7 @@ fn case_page(
     let own = file.own.as_ref();
     let has_decided = file.now.obstacle.as_deref() == Some("decided");
     let mut sections = facts::sections(visit, file);
+    evidence::fold_results(language, reply, &mut sections);
     let has_new_people = !asked.earlier.is_empty() && asked.questions().contains(&Question::Rights);
     let notes = [
         (file.now.approve && file.now.needed == 0).then_some(judgement::HAS_QUORUM),
@@ -389,6 +390,30 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[tokio::test]
+    async fn the_result_is_folded_away_unless_it_is_unusually_large() {
+        let mut first_screens = Vec::new();
+        for count in [0, 14, 1_000, 1_001] {
+            let world = World::new();
+            {
+                let mut case = world.approver.case.lock().expect("unpoisoned");
+                (case.request.count, case.request.phones) = (count, 0);
+            }
+            let found = &["DE"][..usize::from(count > 0)];
+            let records = serde_json::json!([{"account": "ada", "found": found, "unknown": []}]);
+            *world.approver.fields.lock().expect("unpoisoned") = vec![("records", records)];
+
+            let page = world.get(CASE, &world.cookie()).await.text;
+            let (first, folded) = page.split_once("id=\"more\"").expect("two parts");
+            assert_eq!(first.contains("<dt>Records</dt>"), count > 1_000);
+            assert_eq!(folded.contains("<dt>Records</dt>"), count <= 1_000);
+            assert!(folded.contains("ada has ") && !first.contains("ada has "));
+            assert!(!page.contains("data_not_held"));
+            first_screens.push(first.matches("<dd>").count());
+        }
+        assert_eq!(first_screens[0], first_screens[1]);
     }
 
     #[tokio::test]

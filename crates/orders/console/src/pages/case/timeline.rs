@@ -68,7 +68,7 @@ fn entries(
     events: &[CaseEvent],
 ) -> Vec<Event> {
     let is_repeated = |event: &CaseEvent, other: &CaseEvent| {
-        matches!(event.what.as_str(), "assessed" | "released")
+        matches!(event.what.as_str(), "assessed" | "released" | "denied")
             && (&event.what, &event.outcome, &event.rule)
                 == (&other.what, &other.outcome, &other.rule)
     };
@@ -113,6 +113,7 @@ fn describe_event(
         "confirmed" => (language.of(cases::CONFIRMED).to_owned(), ""),
         "taken-back" => (language.of(cases::TAKEN_BACK).to_owned(), "open"),
         "released" => (cases::released_by(language, times), "yes"),
+        "denied" => (cases::denied_by(language, times), "yes"),
         "not-released" => (language.of(cases::NOT_RELEASED).to_owned(), "no"),
         "refused" => {
             note = Some(cases::refusal_reason(language, reason.unwrap_or(refusal())));
@@ -174,7 +175,7 @@ fn attribution(event: &CaseEvent) -> Option<AttributedText<'_>> {
 /// Names the person who acted, with their seat if they have one.
 fn actor(language: Language, event: &CaseEvent) -> String {
     let seat = match (event.what.as_str(), event.role, event.slot) {
-        ("assessed" | "released", ..) | (_, _, None) => None,
+        ("assessed" | "released" | "denied", ..) | (_, _, None) => None,
         (_, Some(role), Some(slot)) => Some(codes::seat(language, role, slot)),
         (_, None, Some(seat)) => Some(case::panel_seat(language, seat.number())),
     };
