@@ -368,8 +368,8 @@ fn another_part_is_heard_once_the_lead_is_cleared() {
     let abroad = part("FR", Refused);
     for (state, disposition, is_heard) in [
         (NoData, Review, true),
-        (InReview, Review, true),
-        (Refused, Review, true),
+        (InReview, Review, false),
+        (Refused, Review, false),
         (Delivered, Escalate { rule: 25 }, true),
         (InReview, Escalate { rule: 25 }, false),
         (Escalated, Escalate { rule: 25 }, false),

@@ -869,6 +869,8 @@ fn a_second_person_compares_an_order_that_found_no_records() {
     world.adopt();
     let id = world.enter(9, Some(ticket(TicketPriority::Routine)), |_| {});
     world.assess_all(id, Says::Review);
+    world.approve(id);
+    world.disclose(id);
     let refused = rejected(world.say(id, "intake-1", Stated::Transcribed));
     assert_eq!(refused, CaseRejection::OwnRequest(name("intake-1")).into());
     world.say(id, "intake-2", Stated::Transcribed);

@@ -14,7 +14,7 @@ use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::signers::{Grant, Right};
 use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::TicketPriority;
+use bailiwick_envelope::ticket::{DRILL, SUBJECT_ACCESS, TicketPriority};
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::DecisionRejection;
 use bailiwick_shard::{
@@ -238,15 +238,9 @@ fn take(
     rejected
 }
 
-/// Returns whether the request with records is cleared: only its reviewers remain, or the panel has
-/// passed it on and its reviewers have approved too.
-fn is_cleared(view: &RequestView) -> bool {
-    let panel = &view.case.as_ref().expect("an order").panel;
-    let passed_on = panel.iter().filter(|it| it.decision == Decision::Approve);
-    match passed_on.count() {
-        0 | 1 => view.state == State::InReview,
-        _ => view.state == State::Approved,
-    }
+/// Returns whether both committees have approved a request.
+fn is_approved(view: &RequestView) -> bool {
+    view.state == State::Approved
 }
 
 /// Returns a request as letters and tasks read it. Signatures of decisions cover the selection, so
@@ -301,24 +295,6 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
         let without = empty.view(empty_id);
         let state = with.state;
         let left = without.state;
-        if is_cleared(&with) {
-            let denial = match is_unsearchable {
-                true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
-                false => (State::NoData, None),
-            };
-
-            if left == State::Triage {
-                // The approvers have yet to read a late statement, or the panel's votes.
-                let read = Step::Assess(2, Says::Review);
-                take(&mut empty, &mut empty_id, order, &read, |_, _| false);
-            }
-
-            let RequestView { state, refusal, .. } = empty.view(empty_id);
-            let waits = order.is_notified && state == State::HeldForAuthority;
-            assert!(waits || (state, refusal) == denial, "seed {seed}: {state}");
-            break state;
-        }
-
         let with = without_selection(with);
         let without = without_selection(without);
         if with != without || answers.0 != answers.1 {
@@ -326,12 +302,23 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
                 "seed {seed}, {order:?} after {steps:?}:\n{with:?}\n{without:?}\n{answers:?}"
             ));
         }
+        if state == State::Approved {
+            let denial = match is_unsearchable {
+                true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
+                false => (State::NoData, None),
+            };
+
+            empty.disclose(empty_id);
+            let RequestView { state, refusal, .. } = empty.view(empty_id);
+            assert_eq!((state, refusal), denial, "seed {seed}");
+            break state;
+        }
         if state.is_end() || steps.len() == 12 {
             break left;
         }
 
         let step = invent_step(rng, state);
-        let stops = |world: &World, id| is_cleared(&world.view(id));
+        let stops = |world: &World, id| is_approved(&world.view(id));
         answers.0 = take(&mut full, &mut full_id, order, &step, stops);
 
         let mut commands_left = answers.0.len();
@@ -370,6 +357,12 @@ fn an_order_takes_the_same_way_with_and_without_records_until_it_is_cleared() {
 fn the_two_worlds_differ_where_an_empty_request_ends_at_its_entry() {
     let shards = shards(version_before(Feature::OpenEmptyRequests));
     assert!((0..20).all(|seed| run_in_both(seed, &shards).is_err()));
+}
+
+#[test]
+fn the_two_worlds_differ_where_an_empty_request_needs_no_reviewers() {
+    let shards = shards(version_before(Feature::ReviewedDenials));
+    assert!((0..100).any(|seed| run_in_both(seed, &shards).is_err()));
 }
 
 /// Returns a shard in which a court may ask for holds, with or without the target's records.
@@ -466,8 +459,10 @@ fn entered_empty(order: Order) -> (World, RequestId) {
     (world, id)
 }
 
-fn passed_on_by_the_panel() -> (World, RequestId) {
-    let (mut world, id) = entered_empty(ORDINARY);
+/// Returns an empty request that the panel has passed on, in a shard of this version.
+fn passed_on_by_the_panel(version: CommandVersion) -> (World, RequestId) {
+    let mut world = shard(version, Stored::Nothing);
+    let id = enter(&mut world, ORDINARY, 1);
     world.assess_all(id, Says::Escalate { rule: 12 });
     world.panel(id, 1, Decision::Approve);
     assert_eq!(world.panel(id, 2, Decision::Approve), State::InReview);
@@ -475,17 +470,79 @@ fn passed_on_by_the_panel() -> (World, RequestId) {
     (world, id)
 }
 
-#[test]
-fn an_ordinary_denial_needs_only_the_approvers() {
+/// Returns the last version in which no release follows the approval of a denial.
+fn unreviewed() -> CommandVersion {
+    version_before(Feature::ReviewedDenials)
+}
+
+fn approved_empty() -> (World, RequestId) {
     let (mut world, id) = entered_empty(ORDINARY);
-    assert_eq!(world.view(id).state, State::Triage);
     world.assess_all(id, Says::Review);
+    assert_eq!(world.view(id).state, State::InReview);
+    world.approve(id);
+    (world, id)
+}
+
+#[test]
+fn a_denial_needs_the_reviewers_and_then_a_quorum_of_each_committees_approvers() {
+    let (mut world, id) = approved_empty();
+    for (role, number) in [
+        (Role::Workflow, 1),
+        (Role::Workflow, 2),
+        (Role::LegalReview, 1),
+        (Role::LegalReview, 2),
+    ] {
+        assert_eq!(world.view(id).state, State::Approved);
+        let asked = query::awaiting_release(&world.store, role, slot(number), world.now, 9);
+        assert_eq!(asked.unwrap(), [id]);
+        world.release(id, role, number);
+    }
+
+    let view = world.view(id);
+    assert_eq!((view.state, view.releases), (State::NoData, Vec::new()));
+    check_backup(&world.store);
+}
+
+#[test]
+fn a_denial_that_is_stopped_halfway_has_disclosed_nothing() {
+    let (mut world, id) = approved_empty();
+    world.release(id, Role::Workflow, 1);
+    let state = world.stated(id, "intake-2", Stated::Withdrawn);
+    assert_eq!(state, State::Withdrawn);
+    assert_eq!(world.view(id).releases, []);
+    let outcome = world.release(id, Role::Workflow, 2);
+    assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+}
+
+#[test]
+fn a_drill_and_a_users_own_request_need_no_reviewers() {
+    for instrument in [DRILL, SUBJECT_ACCESS] {
+        let mut world = shard(CommandVersion::NEWEST, Stored::Nothing);
+        let mut ticket = ticket(TicketPriority::Routine);
+        (ticket.instrument, ticket.signature) = (name(instrument), None);
+        let id = world.enter(TARGET, Some(ticket), |_| {});
+        world.assess_all(id, Says::Review);
+        assert_eq!(world.view(id).state, State::NoData, "{instrument}");
+    }
+}
+
+#[test]
+fn an_upgrade_sends_only_open_requests_to_the_reviewers() {
+    let mut world = shard(unreviewed(), Stored::Nothing);
+    let id = enter(&mut world, ORDINARY, 1);
+    let mut still_open = world.clone();
+    world.assess_all(id, Says::Review);
+    world.adopt();
     assert_eq!(world.view(id).state, State::NoData);
+
+    still_open.adopt();
+    still_open.assess_all(id, Says::Review);
+    assert_eq!(still_open.view(id).state, State::InReview);
 }
 
 #[test]
 fn only_the_reviewers_of_the_orders_certificate_decide_on_an_empty_request() {
-    let (mut world, id) = passed_on_by_the_panel();
+    let (mut world, id) = passed_on_by_the_panel(CommandVersion::NEWEST);
     let role = Role::Workflow;
     let forged = Approval::sign(world.statement(id, role, 1), &person("stranger"));
     let slot = slot(1);
@@ -494,12 +551,13 @@ fn only_the_reviewers_of_the_orders_certificate_decide_on_an_empty_request() {
         Outcome::Rejected(DecisionRejection::NotReviewer { role, slot }.into())
     );
     world.approve(id);
+    world.disclose(id);
     assert_eq!(world.view(id).state, State::NoData);
 }
 
 #[test]
 fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
-    let (mut world, id) = passed_on_by_the_panel();
+    let (mut world, id) = passed_on_by_the_panel(CommandVersion::NEWEST);
     let workflow = Role::Workflow;
     let legal = Role::LegalReview;
     let mut grants = staff();
@@ -539,8 +597,8 @@ fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
 }
 
 #[test]
-fn a_panel_that_the_approvers_do_not_trust_permits_no_denial() {
-    let (mut world, id) = passed_on_by_the_panel();
+fn a_panel_that_the_approvers_do_not_trust_permits_no_unreviewed_denial() {
+    let (mut world, id) = passed_on_by_the_panel(unreviewed());
     world.assess_all(id, Says::Escalate { rule: 12 });
     world.approve(id);
     assert_eq!(world.view(id).state, State::Triage);
@@ -548,7 +606,8 @@ fn a_panel_that_the_approvers_do_not_trust_permits_no_denial() {
 
 #[test]
 fn one_approver_cannot_skip_the_wait_for_the_enforcing_authority() {
-    let (mut world, mut id) = entered_empty(ORDINARY);
+    let mut world = shard(unreviewed(), Stored::Nothing);
+    let mut id = enter(&mut world, ORDINARY, 1);
     let honest = Order {
         is_notified: true,
         ..ORDINARY
@@ -586,8 +645,8 @@ fn an_empty_request_keeps_no_records_from_deletion() {
 }
 
 #[test]
-fn nothing_is_released_for_an_empty_request() {
-    let (mut world, id) = passed_on_by_the_panel();
+fn nothing_is_released_for_an_unreviewed_denial() {
+    let (mut world, id) = passed_on_by_the_panel(unreviewed());
     world.approve(id);
     for (role, slot) in members() {
         let outcome = world.release(id, role, slot.number());
@@ -610,13 +669,13 @@ fn a_comparison_replaces_no_call_back() {
     assert_eq!((state, world.turn(id)), (State::Incomplete, turn));
     world.stated(id, "intake-2", CALLED_BACK);
     world.assess_all(id, Says::Review);
-    assert_eq!(world.view(id).state, State::NoData);
+    assert_eq!(world.view(id).state, State::InReview);
 }
 
-/// No approver checks a denial again, so a statement must not pass unread.
+/// No approver checks an unreviewed denial again, so a statement must not pass unread.
 #[test]
 fn a_denial_waits_until_the_approvers_have_read_the_latest_statement() {
-    let (mut world, id) = passed_on_by_the_panel();
+    let (mut world, id) = passed_on_by_the_panel(unreviewed());
     world.stated(id, "intake-2", CALLED_BACK);
     world.approve(id);
     assert_eq!(world.view(id).state, State::Triage);
@@ -633,9 +692,16 @@ fn a_denial_waits_for_the_enforcing_authority() {
     };
     let (mut world, mut id) = entered_empty(order);
     for (step, state) in [
-        (Step::Assess(2, Says::Review), State::HeldForAuthority),
-        (Step::Wait(5), State::Triage),
-        (Step::Assess(2, Says::Review), State::NoData),
+        (Step::Assess(2, Says::Review), State::InReview),
+        (
+            Step::Review(Role::Workflow, Decision::Approve),
+            State::InReview,
+        ),
+        (
+            Step::Review(Role::LegalReview, Decision::Approve),
+            State::HeldForAuthority,
+        ),
+        (Step::Wait(5), State::Approved),
     ] {
         take(&mut world, &mut id, order, &step, |_, _| false);
         assert_eq!(world.view(id).state, state, "{step:?}");
@@ -651,6 +717,8 @@ fn a_search_that_skipped_records_is_refused_without_a_refusal_in_the_log() {
     };
     let id = enter(&mut world, search, 1);
     world.assess_all(id, Says::Review);
+    world.approve(id);
+    world.disclose(id);
     assert_eq!(world.view(id).state, State::Refused);
     let leaves = query::leaves(&world.store, 0, 1000).unwrap();
     let mut kinds = leaves.iter().map(|leaf| leaf.content.kind());

@@ -326,13 +326,16 @@ fn an_order_that_is_entered_overdue_misses_its_deadline_however_it_is_decided() 
         let id = world.enter(subject, Some(ticket(TicketPriority::Routine)), |_| {});
         assess_overdue(&mut world, id, says, window_s);
 
-        if state == RequestState::Approved {
+        if state != RequestState::Refused {
             let view = world.view(id);
             let due = view.logged_at.minus(Duration::from_secs(7 * 86_400));
             assert_eq!(view.case.unwrap().decide_by, Some(due));
             world.approve(id);
             world.wait(3700);
             world.by("vault-1", CommandBody::PassTime);
+        }
+        if state == RequestState::NoData {
+            world.disclose(id);
         }
 
         assert_eq!(world.view(id).state, state);

@@ -196,6 +196,8 @@ fn totals_are_what_all_kinds_of_cases_add_up_to() {
         request.reference = "nothing".to_owned();
     });
     world.assess_all(nothing, Says::Review);
+    world.approve(nothing);
+    world.disclose(nothing);
 
     let late = entered(&mut world, "late");
     world.assess_all(late, Says::Review);

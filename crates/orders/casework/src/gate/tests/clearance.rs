@@ -1,7 +1,7 @@
 //! Tests when an order counts as cleared, and which of its requests can clear it.
 
 use bailiwick_answer::order::{SearchReport, Status};
-use bailiwick_types::RequestState::{Approved, HeldForAuthority, Recalled, Triage};
+use bailiwick_types::RequestState::{Approved, Disclosed, HeldForAuthority, Recalled, Triage};
 use bailiwick_types::Role;
 
 use super::*;
@@ -39,21 +39,23 @@ fn a_lead_without_records_clears_nothing_until_its_order_is_read() {
 }
 
 #[test]
-fn a_lead_that_needed_the_panel_is_cleared_by_its_approval_or_a_release() {
+fn a_lead_that_needed_the_panel_is_cleared_by_a_release() {
     let escalate = AssessedDisposition::Escalate { rule: 25 };
-    assert!(clears(part("DE", Approved), escalate, false));
+    assert!(clears(part("DE", Disclosed), escalate, false));
     assert!(clears(released(part("DE", Recalled)), escalate, false));
     assert!(!clears(part("DE", Recalled), escalate, false));
 }
 
 #[test]
-fn a_pending_lead_is_cleared_only_once_it_has_reached_its_reviewers() {
+fn a_lead_is_cleared_only_once_the_approvers_have_checked_its_approvals() {
     for (state, is_cleared) in [
         (Triage, false),
         (Incomplete, false),
         (HeldForAuthority, false),
-        (InReview, true),
-        (Escalated, true),
+        (InReview, false),
+        (Escalated, false),
+        (Approved, false),
+        (Disclosed, true),
     ] {
         let found = clears(part("DE", state), AssessedDisposition::Review, false);
         assert_eq!(found, is_cleared, "{state}");

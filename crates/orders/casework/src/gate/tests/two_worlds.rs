@@ -53,17 +53,22 @@ enum Fate {
     Withdrawn,
     RefusedByPanel,
     RefusedAfterPanel,
-    /// Only a request outside the lead has one of these.
     InReview,
+    RefusedByReviewers,
+    LapsedInReview,
+    /// Only a request outside the lead has this one.
     NotYetEntered,
 }
 
-const UNCLEARED: [Fate; 5] = [
+const UNCLEARED: [Fate; 8] = [
     Fate::RefusedByRule,
     Fate::Unanswered,
     Fate::Withdrawn,
     Fate::RefusedByPanel,
     Fate::RefusedAfterPanel,
+    Fate::InReview,
+    Fate::RefusedByReviewers,
+    Fate::LapsedInReview,
 ];
 
 /// Names the outlet. A new one does not compile until it is listed here and in [`OUTLETS`].
@@ -116,7 +121,7 @@ impl Story {
             policies.push(Policy::parse(&text).unwrap());
         }
 
-        let any = [&UNCLEARED[..], &[Fate::InReview, Fate::NotYetEntered]].concat();
+        let any = [&UNCLEARED[..], &[Fate::NotYetEntered]].concat();
         let fates = [(); 2].map(|()| (dice.pick(&UNCLEARED), PLACES.map(|_| dice.pick(&any))));
         Self {
             seed,
@@ -149,6 +154,11 @@ impl Story {
             Fate::Withdrawn => ([Incomplete, Withdrawn], incomplete),
             Fate::RefusedByPanel => ([Escalated, Refused], escalate),
             Fate::RefusedAfterPanel => ([InReview, Refused], escalate),
+            Fate::RefusedByReviewers => ([InReview, Refused], AssessedDisposition::Review),
+            Fate::LapsedInReview => (
+                [InReview, RequestState::Lapsed],
+                AssessedDisposition::Review,
+            ),
             Fate::InReview | Fate::NotYetEntered => ([InReview; 2], AssessedDisposition::Review),
         };
 

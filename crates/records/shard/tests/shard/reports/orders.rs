@@ -660,7 +660,6 @@ impl Script {
                 self.assess(case, Says::Review);
                 self.deny(case);
             }
-            // The panel and the reviewers agree to the denial, which is no approval.
             1 => {
                 self.assess(case, Says::Escalate { rule: 12 });
                 self.count(case, "escalated");
@@ -668,8 +667,10 @@ impl Script {
                     world.panel(id, 1, Decision::Approve);
                     world.panel(id, 2, Decision::Approve);
                 });
-                self.assess(case, Says::Review);
-                self.then(case, 400, |world, id| world.approve(id));
+                if !case.ticket.is_of_authority() {
+                    self.assess(case, Says::Review);
+                    self.then(case, 400, |world, id| world.approve(id));
+                }
                 self.deny(case);
             }
             2..=4 => {
@@ -752,7 +753,13 @@ impl Script {
         self.refuse(case, code);
     }
 
+    /// The reviewers and the approvers clear a denial, which is not counted as an approval. A
+    /// drill has ended by now.
     fn deny(&mut self, case: &mut Case) {
+        if case.ticket.is_of_authority() {
+            self.then(case, 400, |world, id| world.approve(id));
+            self.then(case, 30, |world, id| world.disclose(id));
+        }
         self.check_deadline(case);
         self.end(case, "no_data");
         self.reply(case);
