@@ -64,14 +64,14 @@ impl Login {
     /// Returns the backend's report of this login, without its account.
     pub(crate) fn report(&self, seen_at: Value) -> Value {
         let mut ip = json!({"address": self.address, "seen_at": seen_at});
-        // The edge's defaults are `tcp` and `login`.
-        if self.transport != "tcp" || self.port.is_some_and(|port| port % 2 == 0) {
+        // A backend can also leave out what it does not know.
+        if self.transport != "unknown" || self.port.is_some_and(|port| port % 2 == 0) {
             ip["transport"] = self.transport.into();
         }
         if let Some(port) = self.port {
             ip["port"] = port.into();
         }
-        if self.event != "login" {
+        if self.event != "unknown" {
             ip["event"] = self.event.into();
         }
         if self.clock_error > 0 {
@@ -693,10 +693,10 @@ impl Generator<'_> {
         let login = Login {
             address,
             port,
-            transport: self.random.pick::<&str>(&["tcp", "udp"]),
+            transport: self.random.pick::<&str>(&["tcp", "udp", "unknown"]),
             event: self
                 .random
-                .pick::<&str>(&["login", "login", "session", "message"]),
+                .pick::<&str>(&["login", "unknown", "session", "message"]),
             at,
             clock_error: *self.random.pick(&[0, 0, 0, 0, 1, 5, 30]),
             place,

@@ -488,11 +488,11 @@ impl<'a, 'b> Row<'a, 'b> {
             (
                 claim
                 @ (Claim::LastUse | Claim::LatestUse | Claim::MatchingUse | Claim::ClosestUse),
-                [at, error, port, event],
+                [at, error, port],
             ) => {
                 let at = parse_login_time(&format!("{at}{error}"))?;
                 (
-                    self.has_use(claim, at, parse_port(port)?, event)?,
+                    self.has_use(claim, at, parse_port(port)?)?,
                     Class::Contradiction,
                 )
             }
@@ -854,17 +854,11 @@ impl<'a, 'b> Row<'a, 'b> {
 
     /// Returns whether the address has a record with this time, error of the clock, port and event,
     /// and whether that record is what the claim calls it.
-    fn has_use(
-        &self,
-        claim: Claim,
-        stated: (Time, i64),
-        stated_port: Option<u16>,
-        stated_event: &str,
-    ) -> Result<bool> {
+    fn has_use(&self, claim: Claim, stated: (Time, i64), stated_port: Option<u16>) -> Result<bool> {
         let order = self.judge.order;
         let Some(record) = self.quoted().find(|record| {
-            matches!(&record.fact, Fact::Login { at, clock_error, port, event, .. }
-                if (*at, *clock_error) == stated && *port == stated_port && event == stated_event)
+            matches!(&record.fact, Fact::Login { at, clock_error, port, .. }
+                if (*at, *clock_error) == stated && *port == stated_port)
         }) else {
             return Ok(false);
         };

@@ -114,7 +114,7 @@ pub(crate) struct Login {
     pub(crate) address: IpAddr,
     pub(crate) port: Option<u16>,
     pub(crate) transport: &'static str,
-    /// `login`, `session` or `message`.
+    /// `login`, `session`, `message` or `unknown`.
     pub(crate) event: &'static str,
     pub(crate) at: Time,
     /// How many seconds the backend's clock may have been wrong.

@@ -227,9 +227,9 @@ shapes! {
             skip_serializing_if = "Option::is_none"
         )]
         pub port: Option<u32> as Option<Port>,
-        /// `tcp` or `udp`.
+        /// `tcp`, `udp` or `unknown`.
         pub transport: TransportProtocol,
-        /// `login`, `session` or `message`.
+        /// `login`, `session`, `message` or `unknown`.
         pub event: IpEvent,
         /// When the address was used, RFC 3339 with an offset.
         pub seen_at: String as Instant,
@@ -393,8 +393,8 @@ worded_enum! {
 }
 
 enumerations! {
-    TransportProtocol: [TransportProtocol::Tcp, TransportProtocol::Udp];
-    IpEvent: [IpEvent::Login, IpEvent::Session, IpEvent::Message];
+    TransportProtocol: [TransportProtocol::Tcp, TransportProtocol::Udp, TransportProtocol::Unknown];
+    IpEvent: [IpEvent::Login, IpEvent::Session, IpEvent::Message, IpEvent::Unknown];
     CustodyBasis as "CustodyBasis": CustodyBasis::ALL;
     RecordStatus as "RecordStatus": RecordStatus::ALL;
 }

@@ -554,7 +554,7 @@ mod tests {
                 r#"{"records":[{"account":"a","ip":{"address":"::1","transport":"sctp",
                     "event":"login","seen_at":"2026-01-02T03:04:05Z"}}]}"#,
                 "records[0].ip.transport",
-                "expected one of: tcp, udp",
+                "expected one of: tcp, udp, unknown",
             ),
             ("[]", "body", "expected a value of type object"),
             (

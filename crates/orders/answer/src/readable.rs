@@ -174,7 +174,7 @@ impl Annex<'_> {
         let has = |applies: fn(&AnswerRecord) -> bool| self.records.iter().any(applies);
         let has_error = has(|record| record.accuracy_ms.is_some_and(|error| error > 0));
 
-        // A stored record does not show whether the backend or the edge chose these values.
+        // Edges up to 1.7.0 stored these values as defaults, and a record does not show its release.
         let has_default = has(|record| {
             record.transport.as_deref() == Some("tcp") || record.event.as_deref() == Some("login")
         });
@@ -259,11 +259,15 @@ impl Annex<'_> {
         let unknown = self.say(UNKNOWN);
         let line = |name: String, record: &AnswerRecord| {
             let port = record.port.map(|port| port.to_string());
+            let transport = record
+                .transport
+                .as_deref()
+                .filter(|word| *word != "unknown");
             [
                 name,
                 format_time(record),
                 port.unwrap_or_else(|| unknown.to_owned()),
-                record.transport.as_deref().unwrap_or(unknown).to_owned(),
+                transport.unwrap_or(unknown).to_owned(),
                 describe_event(record, self.language).to_owned(),
                 format_storage(record, self.language),
             ]

@@ -24,7 +24,7 @@ pub struct AnswerRecord {
     /// The source port, when it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// For an IP record, the protocol: `tcp` or `udp`.
+    /// For an IP record, the protocol: `tcp`, `udp` or `unknown`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport: Option<String>,
     /// For an IP record, the type of event during which the address was seen.

@@ -21,8 +21,8 @@ fn format_clock_error(record: &AnswerRecord) -> String {
     }
 }
 
-/// Gives the time, the zone and the port that a carrier needs for a use of an address, and its
-/// event.
+/// Gives the time, the zone and the port that a carrier needs for a use of an address. Only the
+/// annex names the event, because a stored "login" needs the annex's reservation.
 pub(crate) fn describe_use(login: &AnswerRecord, language: Language) -> String {
     let at = format_instant(&login.at);
     let error = format_clock_error(login);
@@ -30,8 +30,7 @@ pub(crate) fn describe_use(login: &AnswerRecord, language: Language) -> String {
         .port
         .map_or_else(|| language.of(UNKNOWN).to_owned(), |port| port.to_string());
     let label = language.of(PORT);
-    let event = describe_event(login, language);
-    format!("{at} UTC{error}, {label} {port} ({event})")
+    format!("{at} UTC{error}, {label} {port}")
 }
 
 /// Names the kind of event during which an address was seen.
@@ -40,8 +39,8 @@ pub(crate) fn describe_event(record: &AnswerRecord, language: Language) -> &str 
         Some("login") => language.of(text::EVENT_LOGIN),
         Some("session") => language.of(text::EVENT_SESSION),
         Some("message") => language.of(text::EVENT_MESSAGE),
+        Some("unknown") | None => language.of(text::UNKNOWN),
         Some(other) => other,
-        None => language.of(text::UNKNOWN),
     }
 }
 

@@ -827,7 +827,7 @@ fn an_address_is_attributed_with_a_warning_if_the_login_may_be_forged() {
         };
         let cover = shared_address("2026-12-01T08:00:00Z");
         let [_, text] = csv_and_text(&cover, Language::English, vec![login]);
-        let warning = "logins from this address may be forged";
+        let warning = "uses of this address may be forged";
         assert_eq!(text.contains(warning), suspect, "{text}");
     }
 }

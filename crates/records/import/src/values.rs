@@ -635,7 +635,7 @@ mod tests {
         let ip = record.ip.unwrap();
         assert_eq!(
             (ip.transport, ip.event),
-            (TransportProtocol::Tcp, IpEvent::Login)
+            (TransportProtocol::Unknown, IpEvent::Unknown)
         );
     }
 

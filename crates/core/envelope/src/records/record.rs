@@ -29,6 +29,8 @@ pub enum TransportProtocol {
     Tcp = 6,
     /// UDP (QUIC included).
     Udp = 17,
+    /// The backend has stated no protocol.
+    Unknown = 0,
 }
 
 /// The activity during which an IP address was seen.
@@ -42,6 +44,8 @@ pub enum IpEvent {
     Session = 2,
     /// The user sent a message.
     Message = 3,
+    /// The backend has stated no event.
+    Unknown = 0,
 }
 
 /// A phone number of a subject.
@@ -227,12 +231,14 @@ fn decode_ip(padded: &[u8]) -> Result<IpRecord, DecodeError> {
 
     let port = u16::from_be_bytes(array_at(padded, 19));
     let transport = match padded[21] {
+        0 => TransportProtocol::Unknown,
         6 => TransportProtocol::Tcp,
         17 => TransportProtocol::Udp,
         _ => return Err(DecodeError::value("ip.transport", "neither TCP nor UDP")),
     };
 
     let event = match padded[22] {
+        0 => IpEvent::Unknown,
         1 => IpEvent::Login,
         2 => IpEvent::Session,
         3 => IpEvent::Message,
@@ -278,6 +284,14 @@ mod tests {
             phone(),
             ip("203.0.113.9", Some(443)),
             ip("2001:db9::1", None),
+            Plaintext::Ip(IpRecord {
+                address: IpAddr::V4(Ipv4Addr::new(203, 0, 113, 9)),
+                port: None,
+                transport: TransportProtocol::Unknown,
+                event: IpEvent::Unknown,
+                seen_at: Timestamp(1),
+                accuracy_ms: 0,
+            }),
         ] {
             let padded = plaintext.to_padded().expect("valid");
             assert_eq!(padded.len(), plaintext.category().padded_length());

@@ -113,7 +113,7 @@ impl std::fmt::Display for Storage {
 /// The details of an IP record other than its address and port.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Circumstances {
-    /// `tcp` or `udp`.
+    /// `tcp`, `udp` or `unknown`.
     pub transport: TransportProtocol,
     /// The type of event during which the address was seen.
     pub event: IpEvent,

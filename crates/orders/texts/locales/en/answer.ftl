@@ -33,7 +33,7 @@ annex-matched-logins = Further records, by which our search found an account: { 
 annex-found-by = Found by:
 annex-service-gave-times-phone = Our service gave the times of a phone number. Its time on record is known only to the minute.
 annex-value-after-possible-error = The value after ± is the possible error of the clock, as our service gave it.
-annex-defaults = "tcp" and "login" are also the defaults that we record if our service states no protocol or event.
+annex-defaults = In older records, "tcp" and "login" are also the defaults that we recorded if our service stated no protocol or event.
 annex-stretches = A row with "last of" gives the first and the last of that many records at one address. It does not show that the address was in use in between, and rows can overlap in time. The data files have every record.
 
 # Values: $count (number)
@@ -159,12 +159,12 @@ attribution-within-error = within the clock's error
 attribution-different-different-time = different time
 attribution-not-ordered = time not compared
 attribution-warning-same = This account used the port in your order, but our records do not show that it did so at the time in your order.
-attribution-warning-different = The port of each of these logins differs from the one in your order. This account may belong to another person who used the same address.
+attribution-warning-different = The port of each of these uses differs from the one in your order. This account may belong to another person who used the same address.
 attribution-port-not-shown = This answer does not establish that this account used a port that your order names. The account may belong to another person who used the same address.
-attribution-port-not-stored = Where the source port is given as unknown, our service did not store one for that login.
-attribution-may-be-forged = One or more of this account's logins from this address may be forged. They may have been stored while an unauthorised person was able to add records.
-attribution-nobody-named = Others used this address, but none of the logins that we compared has a port that your order names. We therefore attribute this address to nobody.
-attribution-others-not-named = The logins that we compared of other users of this address have other ports. We do not attribute this address to them.
+attribution-port-not-stored = Where the source port is given as unknown, our service did not store one for that use.
+attribution-may-be-forged = One or more of this account's uses of this address may be forged. They may have been stored while an unauthorised person was able to add records.
+attribution-nobody-named = Others used this address, but none of the uses that we compared has a port that your order names. We therefore attribute this address to nobody.
+attribution-others-not-named = The uses of this address by others that we compared have other ports. We do not attribute this address to them.
 attribution-others-not-compared = This answer does not compare the ports of the remaining accounts that were found. One of them may have used a port that your order names.
 attribution-accounts-with-other-ports = Accounts with other ports:
 attribution-ip-address = IP address
@@ -175,20 +175,20 @@ attribution-none-fits = Accounts that used this address: { $count }. Our records
 attribution-port = port
 attribution-the-whole-minute = the whole minute
 attribution-search-looked-address-period = Several people can use one address at once, and there may be more than our search found.
-attribution-login-with-another-port = Login with another port:
-attribution-further-logins-with-other-ports = Further such logins:
+attribution-login-with-another-port = Use with another port:
+attribution-further-logins-with-other-ports = Further such uses:
 attribution-account = Account:
 attribution-unknown = unknown
 attribution-accounts-found = Accounts found:
 attribution-these-answer = Of these, in this answer:
 attribution-your-order-names = Your order names:
 attribution-these-other-ports = Of these, with other ports:
-attribution-do-not-know-port = We do not know the port or the second of the login that matched, because that record is encrypted and was not opened for this answer. An order for this account's IP addresses at that time would include it.
+attribution-do-not-know-port = We do not know the port or the second of the use that matched, because that record is encrypted and was not opened for this answer. An order for this account's IP addresses at that time would include it.
 attribution-time-utc = Time (UTC)
 attribution-source-port = Source port
 attribution-event = Event
 attribution-compared-with-your-order = Compared with your order
-attribution-enclosed-records-further-logins = The enclosed records have further logins from this address.
+attribution-enclosed-records-further-logins = The enclosed records have further uses of this address.
 
 ## authenticity: The statements of the certificate of authenticity, and the text that a state adds
 ## to them.
@@ -203,7 +203,7 @@ authenticity-only-prompt = For the records that statement { $statement } counts,
 
 authenticity-us-statement-1 = I am the custodian of these records, or another person who is qualified to certify them.
 authenticity-us-statement-2 = I make this certificate for the purposes of Federal Rules of Evidence 803(6), 902(11) and 902(12) and of 18 U.S.C. § 3505, as far as they apply.
-authenticity-us-prompt-records-1 = (a) They were made at or near the time of the logins or changes that they record, by, or from information transmitted by, a person with knowledge of those matters.
+authenticity-us-prompt-records-1 = (a) They were made at or near the time of the uses or changes that they record, by, or from information transmitted by, a person with knowledge of those matters.
 authenticity-us-prompt-records-2 = (b) They were kept in the course of a regularly conducted business activity of the provider.
 authenticity-us-prompt-records-3 = (c) Making such records was a regular practice of that activity.
 authenticity-us-prompt-records-4 = (d) Their copies in this answer are duplicates of the stored originals.
@@ -660,7 +660,7 @@ order-no-data = { $search } found no such records in { $place } ({ $kinds }; { $
 order-nobody = { $search } found no account for it in { $place } for the period concerned.
 
 # Values: $count (number)
-order-other-ports = Accounts that used this address: { $count }. None of their logins has a port that your order names, so we name nobody.
+order-other-ports = Accounts that used this address: { $count }. None of their uses has a port that your order names, so we name nobody.
 
 # Values: $count (number)
 order-ambiguous = Accounts that match: { $count }. Your order does not single one out, so we name nobody.
@@ -842,7 +842,7 @@ storage-start-last-confirmation-end = The start, the last reported time and the 
 ## storage, statement: The certificate's statements about when records were stored.
 
 # Values: $count (number)
-storage-statement-prompt = Records that the provider's systems stored at or near the time of the login or change, that is, within two hours: { $count }.
+storage-statement-prompt = Records that the provider's systems stored at or near the time of the use or change, that is, within two hours: { $count }.
 
 # Values: $count (number)
 storage-statement-late = Records that were stored later, for example by an import from another system: { $count }. The tables mark them "stored later". Their times are those that the provider's service gave when it delivered them, and I do not certify that they were recorded at those times.

@@ -47,7 +47,7 @@ Columns, in any order; upper and lower case, spaces and underscores do not matte
   residence                      the declared or verified residence (ISO 3166-1 alpha-2), if known
   phone, confirmed_at            a phone number with its plus, and when it was confirmed
   address, port, seen_at         an IP address, its source port, and when it was seen
-  transport, event, accuracy_ms  tcp or udp; login, session or message; the clock's error (tcp, login and 0 when absent)
+  transport, event, accuracy_ms  tcp or udp; login, session or message; the clock's error (unknown, unknown and 0 when absent)
   id                             the record's id (a UUID); by default it is drawn for the row's place in this file
 A row with a phone number and an address is two records. A row that is already past its retention is refused.
 

@@ -61,11 +61,11 @@ pub struct PutOptions {
     /// Its source port; leave it out if it is unknown.
     #[arg(long, requires = "address")]
     pub port: Option<u32>,
-    /// `tcp` or `udp`.
-    #[arg(long, requires = "address", default_value = "tcp")]
+    /// `tcp`, `udp` or `unknown`.
+    #[arg(long, requires = "address", default_value = "unknown")]
     pub transport: String,
-    /// `login`, `session` or `message`.
-    #[arg(long, requires = "address", default_value = "login")]
+    /// `login`, `session`, `message` or `unknown`.
+    #[arg(long, requires = "address", default_value = "unknown")]
     pub event: String,
     /// When it was seen or confirmed (RFC 3339).
     #[arg(long)]

@@ -360,8 +360,8 @@ impl Faults {
             None => self.check(port.map(source_port)),
         }
 
-        let transport = self.word(&object, "transport", "tcp, udp");
-        let event = self.word(&object, "event", "login, session, message");
+        let transport = self.word(&object, "transport", "tcp, udp, unknown");
+        let event = self.word(&object, "event", "login, session, message, unknown");
         let seen_at = self.time(&object, "seen_at");
         let accuracy = self.number(
             &object,
@@ -372,8 +372,8 @@ impl Faults {
         Some(IpInput {
             address: address.unwrap_or_default(),
             port,
-            transport: transport.unwrap_or(TransportProtocol::Tcp),
-            event: event.unwrap_or(IpEvent::Login),
+            transport: transport.unwrap_or(TransportProtocol::Unknown),
+            event: event.unwrap_or(IpEvent::Unknown),
             seen_at,
             accuracy_ms: accuracy.unwrap_or_default(),
         })

@@ -23,9 +23,9 @@ pub struct RecordRow {
     pub address: Option<String>,
     /// The source port used with the IP address.
     pub port: Option<String>,
-    /// `tcp` or `udp`; TCP when absent.
+    /// `tcp`, `udp` or `unknown`, which is the default.
     pub transport: Option<String>,
-    /// The event: `login`, `session` or `message`. The default is `login`.
+    /// The event: `login`, `session`, `message` or `unknown`, which is the default.
     pub event: Option<String>,
     /// When the address was seen.
     pub seen_at: Option<String>,
@@ -54,12 +54,9 @@ impl RecordRow {
 
         let ip = match non_empty(self.address) {
             Some(address) => both(
+                both(number("port", self.port), word("transport", self.transport)),
                 both(
-                    number("port", self.port),
-                    word("transport", self.transport, "tcp"),
-                ),
-                both(
-                    word("event", self.event, "login"),
+                    word("event", self.event),
                     both(
                         required("seen_at", self.seen_at),
                         number("accuracy_ms", self.accuracy_ms),
@@ -123,14 +120,13 @@ fn number(field: &str, text: Option<String>) -> Result<Option<u32>, FieldError> 
 fn word<T: serde::de::DeserializeOwned>(
     field: &str,
     text: Option<String>,
-    absent: &str,
 ) -> Result<T, FieldError> {
     let word =
-        non_empty(text).map_or_else(|| absent.to_owned(), |text| plain(&text).to_lowercase());
+        non_empty(text).map_or_else(|| "unknown".to_owned(), |text| plain(&text).to_lowercase());
     serde_json::from_value(serde_json::Value::String(word)).map_err(|_| {
         let message = match field {
-            "transport" => "expected tcp or udp",
-            _ => "expected login, session or message",
+            "transport" => "expected tcp, udp or unknown",
+            _ => "expected login, session, message or unknown",
         };
         fault(field, Code::UnknownWord, message)
     })

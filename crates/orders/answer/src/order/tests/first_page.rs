@@ -204,7 +204,7 @@ fn an_answer_about_one_account_has_two_pages_and_its_results_on_the_first() {
 fn a_message_is_not_called_a_login_and_has_the_error_of_its_clock() {
     let (cover, records) = found_by_address();
     let pages = printed("message", &cover, Language::English, &records).pages;
-    let summary = "Closest use: 2026-12-01 10:00:30 UTC ±5 s, port 40030 (message).";
+    let summary = "Closest use: 2026-12-01 10:00:30 UTC ±5 s, port 40030.";
     assert_says(&pages[0], &[summary, "may belong to another person"]);
     assert_says(&pages[1], &["±5 s 40030 tcp message", "±5 s 40030 message"]);
     assert!(!pages[1].contains("Login (UTC)") && !pages[1].contains("another person"));

@@ -355,8 +355,8 @@ fn a_letter_counts_the_logins_with_other_ports_that_it_does_not_list() {
         let [_, _, letter] = texts(&answer, &neighbours_records(&ports));
         letter
     };
-    assert!(!letter(5).contains("Further such logins"));
-    assert!(letter(7).contains("Further such logins: 2"));
+    assert!(!letter(5).contains("Further such uses"));
+    assert!(letter(7).contains("Further such uses: 2"));
 }
 
 #[test]
@@ -371,7 +371,7 @@ fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
         "Your order names: port 52002",
         "Accounts found: 2 Of these, in this answer: 0 Of these, with other ports: 1",
         "Others used this address",
-        "Login with another port: port 41001, 2026-12-01 08:00:00 UTC",
+        "Use with another port: port 41001, 2026-12-01 08:00:00 UTC",
         "We therefore attribute this address to nobody.",
         "This answer does not compare the ports of the remaining accounts",
     ] {

@@ -28,7 +28,6 @@ fn every_unambiguous_form_of_a_value_gives_the_same_record() {
         ("2345", "2345/128"),
         ("2600::1:2345", "/[2600::1:2345]:51234"),
         ("tcp", "TCP"),
-        (r#""transport":"tcp","event":"login","#, ""),
         (time, "1795503600"),
         (time, "1.7955036E9"),
         (time, "1795503600000"),
@@ -105,4 +104,13 @@ fn one_error_lists_every_fault_and_names_unknown_fields() {
         assert!(error.contains(fault), "{fault} is not in {error}");
     }
     assert!(!error.contains("4915"), "{error}");
+}
+
+#[test]
+fn a_missing_transport_or_event_is_unknown() {
+    let stated = r#""transport":"tcp","event":"login","#;
+    let unknown = RECORD.replace(stated, r#""transport":"unknown","event":"unknown","#);
+    let expected = read(&unknown).expect("a record");
+    assert_ne!(read(RECORD).as_ref(), Ok(&expected));
+    assert_eq!(read(&RECORD.replace(stated, "")), Ok(expected));
 }

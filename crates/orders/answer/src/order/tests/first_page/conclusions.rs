@@ -86,7 +86,7 @@ fn the_last_use_has_its_zone_and_port_and_the_search_is_dated_once() {
     assert_says(
         &english("last", &cover, &records)[0],
         &[
-            "last on record in DE: 203.0.113.106 Last used: 2026-12-17 10:00:42 UTC, port 51234 (login). Our search of",
+            "last on record in DE: 203.0.113.106 Last used: 2026-12-17 10:00:42 UTC, port 51234. Our search of",
             "2026-12-20 10:05 UTC",
             "Earlier uses may be on record",
             "up to and including the minute 2026-12-19 23:59 UTC.",
@@ -107,7 +107,8 @@ fn only_the_newest_record_of_the_last_minute_is_the_last_on_record() {
         login("bob", "198.51.100.9", "12-15", 2, 40000),
     ];
     let pages = english("minute", &last_cover(&["bob"], &[Category::Ip]), &records);
-    let last = "in DE: 192.0.2.2 Last used: 2026-12-15 10:00:25 UTC, port 40002 (login). IP address: 198.51.100.9";
+    let last =
+        "in DE: 192.0.2.2 Last used: 2026-12-15 10:00:25 UTC, port 40002. IP address: 198.51.100.9";
     assert_says(&pages[0], &[last]);
     assert_lacks(&pages[0], &["40001"]);
     assert_says(
@@ -136,7 +137,7 @@ fn a_silent_jurisdiction_is_named_beside_the_last_address() {
     let records = [login("eve", "2001:db8:17::4a", "11-02", 9, 61870)];
     assert_says(
         &english("silent", &cover, &records)[0],
-        &["(login). Note 1: We could not ask our own systems in FR"],
+        &["port 61870. Note 1: We could not ask our own systems in FR"],
     );
 }
 
@@ -185,13 +186,17 @@ fn disclosed_replaces_only_not_held() {
         (
             "elsewhere",
             None,
-            "(login). Our search found no last address of this account in FR.",
+            "port 45110. Our search found no last address of this account in FR.",
         ),
-        ("refused", Some(refused()), "(login). Refused Beyond that"),
+        (
+            "refused",
+            Some(refused()),
+            "port 45110. Refused Beyond that",
+        ),
         (
             "open",
             Some(Status::Open),
-            "(login). Still open We have not",
+            "port 45110. Still open We have not",
         ),
     ] {
         let pages = whole_order(name, &cover, Language::English, &records, |outline| {
@@ -383,7 +388,7 @@ fn a_matched_login_keeps_its_second_and_port_among_others() {
     let at_second = |second: u8| login("ada", ADDRESS, "12-01", second, 52000 + u16::from(second));
     records.extend((20..40).map(|second| found_by(ADDRESS, at_second(second))));
     let pages = english("matched", &cover, &records);
-    let matched = "Matching use: 2026-12-01 10:00:30 UTC, port 52030 (login).";
+    let matched = "Matching use: 2026-12-01 10:00:30 UTC, port 52030.";
     assert_says(&pages[0], &[matched]);
     assert_lacks(&pages[0], &["Last used"]);
     assert_says(
