@@ -196,7 +196,9 @@ fn may_be_doubted(
             is_after_move && holdings.any(|other| other.forged_end.map(minute) == Some(at))
         }
         Doubt::MayHaveMoved => false,
-        Doubt::Unmatched => is_in(&account.unmatched_reports),
+        Doubt::Unmatched => {
+            is_in(&account.unmatched_reports) || (is_after_move && account.has_ended_abroad(at))
+        }
         // Nobody can tell whether a confirmation abroad in the same minute came before or after.
         Doubt::ConfirmedAgain => {
             holdings.any(|other| other.place != holding.place && is_in(&other.confirmations))

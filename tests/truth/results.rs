@@ -635,8 +635,10 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             (Claim::Unmatched, [at, _]) => {
                 let at = time::parse(at)?;
-                let mut reports = self.truth()?.unmatched_reports.iter();
-                (reports.any(|reported| minute(*reported) == at), Class::End)
+                let account = self.truth()?;
+                let mut reports = account.unmatched_reports.iter();
+                let is_reported = reports.any(|reported| minute(*reported) == at);
+                (is_reported || account.has_ended_abroad(at), Class::End)
             }
             (Claim::ForgedEnd, [at, _]) => {
                 let at = time::parse(at)?;

@@ -165,6 +165,15 @@ pub(crate) struct Account {
 }
 
 impl Account {
+    /// Returns whether a number ended in the minute `at`, after the account had one in another
+    /// jurisdiction. If the record of that move is gone, the ending can seem to concern that one.
+    pub(crate) fn has_ended_abroad(&self, at: Time) -> bool {
+        self.holdings.iter().any(|ended| {
+            let has_moved = |other: &Holding| other.place != ended.place && other.start() < at;
+            minute(ended.until()) == at && self.holdings.iter().any(has_moved)
+        })
+    }
+
     /// Returns whether an ending of this time is about a number that was replaced before it.
     pub(crate) fn is_after_change(&self, ending: Time) -> bool {
         self.holdings

@@ -51,7 +51,9 @@ pub struct ConfirmationPage {
     /// One phone record for each subject and minute, in that order, without session headers. It is
     /// empty after the last page.
     pub evidence: Evidence,
-    /// The traces of each subject in turn, if the question wants them. No edge has signed them.
+    /// The traces of each subject in turn, if the question wants them. Otherwise the first page has
+    /// only the endings that name no number, each as an ending of its own minute. No edge has
+    /// signed either.
     pub traces: Vec<NumberTrace>,
 }
 

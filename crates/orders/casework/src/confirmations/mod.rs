@@ -1,4 +1,4 @@
-//! Finds out whether an order's accounts confirmed a phone number in another jurisdiction
+//! Finds out whether an order's accounts confirmed or ended a phone number in another jurisdiction
 //! (docs/explanation/cryptography.md section 15).
 //!
 //! A jurisdiction hears of a move only if the backend names it as the former custody. Otherwise the
@@ -170,6 +170,7 @@ impl Confirmations {
         let end = self
             .elsewhere
             .partition_point(|other| other.minute < period.end);
+        self.split.keep_before(period.end);
         self.elsewhere.truncate(end + 1);
         self.elsewhere.retain(|other| first <= other.minute);
         self.here
@@ -258,11 +259,14 @@ impl<'a> ConfirmationLookup<'a> {
         let (replies, own) = join(join_all(asked), OptionFuture::from(own)).await;
 
         let mut found = unasked.clone();
-        for (index, account) in found.iter_mut().enumerate() {
-            account.is_complete = replies.iter().all(Option::is_some);
+        let mut traces_elsewhere = vec![Vec::<NumberTrace>::new(); accounts.len()];
+        for (index, (account, traces)) in found.iter_mut().zip(&mut traces_elsewhere).enumerate() {
             for reply in replies.iter().flatten() {
                 account.elsewhere.extend_from_slice(&reply.accounts[index]);
+                traces.extend_from_slice(&reply.traces[index]);
             }
+            account.is_complete = replies.iter().all(Option::is_some)
+                && traces.iter().all(|trace| trace.kind != TraceKind::Overflow);
         }
 
         let Some(own) = own.flatten() else {
@@ -270,16 +274,26 @@ impl<'a> ConfirmationLookup<'a> {
             return if has_any { unasked } else { found };
         };
 
-        for ((account, confirmed), traces) in found.iter_mut().zip(own.accounts).zip(own.traces) {
-            account.split = Split::new(&traces);
+        for (index, account) in found.iter_mut().enumerate() {
+            let mut minutes: Vec<Minute> = own.accounts[index]
+                .iter()
+                .map(|record| record.minute)
+                .collect();
+            minutes.sort();
+            if wants_traces {
+                account.split = Split::new(&own.traces[index]);
+                account
+                    .split
+                    .add_endings_elsewhere(&traces_elsewhere[index], &minutes);
+            }
+
             for other in &mut account.elsewhere {
                 other.mark(&own.thefts);
             }
 
             account.elsewhere.sort();
             if account.has_any() || !account.split.is_empty() {
-                account.here = confirmed.iter().map(|record| record.minute).collect();
-                account.here.sort();
+                account.here = minutes;
             }
         }
 
@@ -491,6 +505,35 @@ pub(crate) mod tests {
             assert_eq!(ending.map(|ending| ending.minute.0), end);
             assert_eq!(account.split.is_unknown, is_unknown);
             assert!(account.is_complete);
+        }
+    }
+
+    #[test]
+    fn a_later_ending_elsewhere_puts_the_number_in_doubt() {
+        let trace = |at, kind| NumberTrace::new(SubjectPseudonym([2; 16]), Minute(at), kind);
+        let ended = |at| trace(at, TraceKind::EndingOfMinute(Minute(at), Doubt::Unmatched));
+        let record = |at| trace(at, TraceKind::Record(bailiwick_types::RecordId([1; 16])));
+        for (here, elsewhere, end) in [
+            (&[20][..], vec![ended(70), ended(60)], Some(60)),
+            (&[20], vec![record(10), ended(60), record(70)], Some(60)),
+            (&[20, 80], vec![ended(60)], Some(60)),
+            // The account moved here in that minute, or later.
+            (&[20], vec![ended(10), ended(20)], None),
+            (&[20, 60], vec![ended(60)], None),
+            // The ending concerns a number that had replaced this one.
+            (&[20], vec![record(40), ended(60)], None),
+        ] {
+            let here: Vec<Minute> = here.iter().copied().map(Minute).collect();
+            let mut account = confirmed(&[], &[]);
+            account.split.add_endings_elsewhere(&elsewhere, &here);
+            assert!(!account.split.has_events(), "the request would show it");
+
+            // The recipient reads the cover note, and asks only its own jurisdiction again.
+            let note = serde_json::to_string(&account).expect("JSON");
+            let mut account: Confirmations = serde_json::from_str(&note).expect("a note");
+            account.update_traces(Some(&[]), false);
+            let ending = account.split.endings_of(Minute(20)).next();
+            assert_eq!(ending.map(|ending| ending.minute.0), end, "{elsewhere:?}");
         }
     }
 

@@ -30,7 +30,8 @@ const PAGES: usize = 256;
 pub(super) struct Reply {
     /// The confirmations of each account that was asked about.
     pub(super) accounts: Vec<Vec<Confirmation>>,
-    /// The traces of each account, if they were asked for.
+    /// The traces of each account. Unless they were asked for, they have only its records and the
+    /// endings that name no number.
     pub(super) traces: Vec<Vec<NumberTrace>>,
     /// The thefts that are declared in the partitions that have confirmations.
     pub(super) thefts: Vec<DeclaredTheft>,
@@ -214,7 +215,8 @@ async fn read_partition(
     for _ in 0..PAGES {
         let call = calls::LOOK_UP_CONFIRMATIONS;
         let page = cluster.send(shard, call, &question).await?;
-        if std::mem::take(&mut question.wants_traces) {
+        if question.after.is_none() {
+            question.wants_traces = false;
             part.add_traces(&question.subjects, &page.traces);
         }
         if page.evidence.records.is_empty() {

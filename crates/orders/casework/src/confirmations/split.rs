@@ -1,6 +1,7 @@
 //! Combines the traces of an account's pseudonyms in one jurisdiction
 //! (docs/explanation/cryptography.md section 20). The vaults state each pseudonym's numbers alone,
-//! so only this shows that a number may have begun or ended under another.
+//! so only this shows that a number may have begun or ended under another. It also keeps the
+//! endings that a backend has sent to another jurisdiction than that of the number.
 //!
 //! # Security
 //! No edge has signed a trace, so it only adds a reservation. It removes no record and no account.
@@ -19,6 +20,9 @@ pub(crate) struct Split {
     handovers: BTreeSet<Minute>,
     /// The endings that may not have reached their number, oldest first.
     endings: BTreeSet<StrayEnding>,
+    /// The endings that were reported to other jurisdictions, and may concern a number here.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    endings_elsewhere: BTreeSet<StrayEnding>,
     /// Whether the account's traces are missing or incomplete.
     pub(crate) is_unknown: bool,
 }
@@ -82,9 +86,48 @@ impl Split {
 
         Self {
             endings: traces.iter().filter_map(stray).collect(),
+            endings_elsewhere: BTreeSet::new(),
             handovers,
             is_unknown: traces.iter().any(|trace| trace.kind == TraceKind::Overflow),
         }
+    }
+
+    /// Adds the first ending among other jurisdictions' `traces` after each confirmation `here`. If
+    /// the account confirmed a number elsewhere in between, that limits the number already.
+    pub(crate) fn add_endings_elsewhere(&mut self, traces: &[NumberTrace], here: &[Minute]) {
+        let events = |held_in: Minute| traces.iter().filter(move |trace| held_in <= trace.minute);
+        for (index, held_in) in here.iter().copied().enumerate() {
+            // A reported move ends the former number in the minute of the new one.
+            let first = events(held_in)
+                .filter_map(|trace| match trace.kind {
+                    TraceKind::EndingOfMinute(_, doubt) if held_in < trace.minute => {
+                        Some((trace.minute, doubt))
+                    }
+                    _ => None,
+                })
+                .min();
+            let Some((minute, doubt)) = first else {
+                continue;
+            };
+
+            let is_replaced = here.get(index + 1).is_some_and(|next| *next <= minute)
+                || events(held_in).any(|trace| {
+                    matches!(trace.kind, TraceKind::Record(_)) && trace.minute <= minute
+                });
+            if !is_replaced {
+                self.endings_elsewhere.insert(StrayEnding {
+                    minute,
+                    held_in: Some(held_in),
+                    doubt,
+                });
+            }
+        }
+    }
+
+    /// Forgets the endings elsewhere of numbers that were confirmed from `end` on.
+    pub(crate) fn keep_before(&mut self, end: Minute) {
+        self.endings_elsewhere
+            .retain(|ending| ending.held_in < Some(end));
     }
 
     /// Takes over a later look-up's result. If that is incomplete, the known events stay too.
@@ -93,17 +136,20 @@ impl Split {
             later.handovers.append(&mut self.handovers);
             later.endings.append(&mut self.endings);
         }
+        // A later look-up may not have asked the other jurisdictions.
+        later.endings_elsewhere.append(&mut self.endings_elsewhere);
         *self = later;
     }
 
-    /// Returns whether a number or an ending may belong to more than one pseudonym.
+    /// Returns whether a number or an ending may belong to more than one pseudonym. A request
+    /// shows this to its jurisdiction, so the endings elsewhere do not count.
     pub(crate) fn has_events(&self) -> bool {
         !self.handovers.is_empty() || !self.endings.is_empty()
     }
 
     /// Returns whether the look-up has found nothing to state.
     pub(crate) fn is_empty(&self) -> bool {
-        !self.has_events() && !self.is_unknown
+        !self.has_events() && self.endings_elsewhere.is_empty() && !self.is_unknown
     }
 
     /// Returns whether a period that begins in this minute may continue one under another
@@ -115,7 +161,7 @@ impl Split {
     /// Returns the endings from this minute on, oldest first.
     pub(crate) fn endings_since(&self, start: Minute) -> impl Iterator<Item = &StrayEnding> {
         self.endings
-            .iter()
+            .union(&self.endings_elsewhere)
             .filter(move |ending| start <= ending.minute)
     }
 

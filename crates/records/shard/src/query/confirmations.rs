@@ -98,3 +98,19 @@ pub fn number_traces(
     }
     Ok(found)
 }
+
+/// Returns the minutes in which a backend ended whichever number these subjects had, for an order
+/// that is entered in another jurisdiction.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn unnamed_endings(
+    store: &dyn ReadStore,
+    subjects: &[SubjectPseudonym],
+) -> Result<Vec<NumberTrace>, StoreError> {
+    let mut found = Vec::new();
+    for subject in BTreeSet::from_iter(subjects) {
+        found.extend(traces::unnamed_endings(store, subject)?);
+    }
+    Ok(found)
+}

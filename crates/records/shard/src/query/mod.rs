@@ -101,7 +101,7 @@ pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
 pub use crate::retractions::{load as retraction, page as retractions, size as retraction_size};
 pub use cases::{CasePage, CaseQuery, search_cases};
-pub use confirmations::{confirmations, number_traces, record_blocks};
+pub use confirmations::{confirmations, number_traces, record_blocks, unnamed_endings};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};
 pub use labels::{labels, lines_with_records};
 pub use numbers::{

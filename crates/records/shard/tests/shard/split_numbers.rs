@@ -305,6 +305,21 @@ fn traces(world: &World) -> Vec<(u8, Minute, TraceKind)> {
 }
 
 #[test]
+fn other_jurisdictions_orders_learn_only_of_endings_that_name_no_number() {
+    let mut world = ready();
+    let endings = vec![
+        ending(1, 20, EndingKind::AnyNumber),
+        ending(1, 15, EndingKind::Record(id(time(30, 0)))),
+        ending(2, 10, EndingKind::AnyNumber),
+    ];
+    report_all(&mut world, endings);
+
+    let told = query::unnamed_endings(&world.store, &[subject(1)]).unwrap();
+    let told: Vec<_> = told.iter().map(|trace| trace.kind).collect();
+    assert_eq!(told, [TraceKind::EndingOfMinute(ago(20), Doubt::Unmatched)]);
+}
+
+#[test]
 fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
     let named = id(time(30, 0));
     let by_id = EndingKind::Record(named);

@@ -181,13 +181,17 @@ impl Reading for LookUpConfirmations {
 
     fn read(&self, store: &dyn ReadStore) -> Result<Self::Output, StoreError> {
         let evidence = query::confirmations(store, self.shard, &self.subjects, self.after)?;
-        let mut traces = Vec::new();
-        if self.wants_traces {
-            let all = query::number_traces(store, &self.subjects)?;
-            for of_subject in all.chunk_by(|a, b| a.subject == b.subject) {
-                traces.extend(of_subject.iter().take(TRACES_PER_SUBJECT + 1).copied());
-            }
-        }
+        let all = if self.wants_traces {
+            query::number_traces(store, &self.subjects)?
+        } else if self.after.is_none() {
+            query::unnamed_endings(store, &self.subjects)?
+        } else {
+            Vec::new()
+        };
+        let traces = all
+            .chunk_by(|a, b| a.subject == b.subject)
+            .flat_map(|of_subject| of_subject.iter().take(TRACES_PER_SUBJECT + 1).copied())
+            .collect();
         Ok(ConfirmationPage::new(evidence, traces))
     }
 }

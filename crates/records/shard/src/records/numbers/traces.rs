@@ -50,11 +50,7 @@ pub(crate) fn of_subject(
 
     let thieves = Thieves::read(store)?;
     for row in &rows {
-        let doubt = if thieves.may_have_sent(row) {
-            Doubt::Theft
-        } else {
-            Doubt::Unmatched
-        };
+        let doubt = doubt_about(row, &thieves);
 
         let kind = match row.cause {
             Cause::Overflow => Some(TraceKind::Overflow),
@@ -79,6 +75,39 @@ pub(crate) fn of_subject(
     }
 
     Ok(traces)
+}
+
+/// Returns one trace for each minute in which a backend ended whichever number a subject had. Such
+/// an ending can also concern a number that another jurisdiction keeps.
+pub(crate) fn unnamed_endings(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+) -> Result<Vec<NumberTrace>, StoreError> {
+    let thieves = Thieves::read(store)?;
+    let mut endings = Vec::new();
+    for row in read_both_tables(store, subject)? {
+        if row.cause == Cause::AnyNumber
+            && row.is_backends_ending()
+            && !row.is_retracted(store, subject)?
+        {
+            endings.push((row.at.minute, doubt_about(&row, &thieves)));
+        }
+    }
+
+    endings.sort();
+    endings.dedup_by_key(|(minute, _)| *minute);
+    let trace = |(minute, doubt)| {
+        NumberTrace::new(*subject, minute, TraceKind::EndingOfMinute(minute, doubt))
+    };
+    Ok(endings.into_iter().map(trace).collect())
+}
+
+fn doubt_about(ending: &Report, thieves: &Thieves) -> Doubt {
+    if thieves.may_have_sent(ending) {
+        Doubt::Theft
+    } else {
+        Doubt::Unmatched
+    }
 }
 
 /// Returns the minutes in which a subject's number may have passed to another pseudonym.
