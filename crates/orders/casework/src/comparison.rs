@@ -30,12 +30,9 @@ pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
         has_seen && statement.by != view.request.entered_by
     });
 
-    // An officer cannot tell that `0171 3920077` is taken for an account id. Ids that are only
-    // digits are common.
-    let is_misread = |target: &String| {
-        read_target(target, Some(view.request.forum)) != Reading::AsWritten
-            && !target.bytes().all(|byte| byte.is_ascii_digit())
-    };
+    // An officer cannot tell that `0171 3920077` is taken for an account id.
+    let is_misread =
+        |target: &String| read_target(target, Some(view.request.forum)) != Reading::AsWritten;
     let is_signed = case.ticket.signature.is_some() && !targets.iter().any(is_misread);
     is_stated || is_signed || !view.decisions.is_empty()
 }
@@ -124,7 +121,8 @@ mod tests {
     fn a_signed_order_waits_only_if_a_target_may_have_been_misread() {
         for (target, waits) in [
             ("account-4711", false),
-            ("01713920077", false),
+            ("4711", false),
+            ("01713920077", true),
             ("0171 3920077", true),
             ("203.0.113.60, Port 43210", true),
         ] {

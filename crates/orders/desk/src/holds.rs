@@ -2,7 +2,6 @@
 //! moderation case. Reviewers sign their decisions on their own devices, and the desk forwards
 //! them.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use axum::http::StatusCode;
@@ -18,8 +17,7 @@ use bailiwick_casework::holds::NewHold;
 use bailiwick_casework::holds::cases::{self, Listing, detail as hold};
 use bailiwick_casework::holds::found::HoldFound;
 use bailiwick_casework::review::views;
-use bailiwick_client::holdings::{AskedAccounts, look_for_records};
-use bailiwick_client::intake::{Intake, find_requests, scope_line};
+use bailiwick_client::intake::find_requests;
 use bailiwick_client::normalise::may_be_phone;
 use bailiwick_client::{CallFailure, calls, holds};
 use bailiwick_daemon::access::Post;
@@ -31,15 +29,14 @@ use bailiwick_envelope::preservation::HoldOrigin;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_policy::{ErrorCause, Law};
 use bailiwick_service::http::{Call, Problem, canonical, check_signature, signed};
-use bailiwick_threshold::pseudonym;
-use bailiwick_types::account::{AccountError, has_mark, marked, number_or_address, plain};
+use bailiwick_types::account::{has_mark, number_or_address};
 use bailiwick_types::limits::{ACCOUNT_BYTES, SCOPE_LINES};
 use bailiwick_types::{
     Category, Identity, Jurisdiction, RejectionCode, SubjectPseudonym, Timestamp,
 };
 
 use super::Desk;
-use super::access::attributed;
+use super::doubtful_accounts::not_an_account;
 use super::entry_reply::read_order;
 use super::found::own_files;
 use super::orders::salts;
@@ -146,74 +143,30 @@ impl Desk {
         jurisdiction: Jurisdiction,
         ask: &PlaceHold,
     ) -> Result<(), Problem> {
-        let refuse = |error: AccountError| {
-            let reason = format!(
-                "{error}: name the account, or set accounts_as_written if this really is its id"
-            );
-            Err(Problem::input("subjects", error.code(), &reason).because(ErrorCause::from(error)))
+        let is_doubtful = |subject: &&String| {
+            may_be_phone(subject) || number_or_address(subject).is_some() || has_mark(subject)
         };
+        let doubtful: Vec<&String> = ask.subjects.iter().filter(is_doubtful).collect();
+        let case = ask.case.as_ref().unwrap_or(&ask.basis);
+        if self
+            .all_have_records(caller, jurisdiction, &doubtful, case)
+            .await?
+        {
+            return Ok(());
+        }
 
-        let key = &self.custody(jurisdiction)?.pseudonyms;
-        let line = |account: &String| {
-            let subject = pseudonym(key, plain(account));
-            scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
-        };
+        if ask.subjects.iter().any(|subject| has_mark(subject)) {
+            let reason = "only orders use the mark account(ID): give the id alone, or set \
+                          accounts_as_written if this really is the id";
+            return Err(Problem::input("subjects", "ambiguous", reason));
+        }
 
-        let doubtful: Vec<&String> = ask
+        let named = ask
             .subjects
             .iter()
-            .filter(|subject| {
-                may_be_phone(subject) || number_or_address(subject).is_some() || has_mark(subject)
-            })
-            .collect();
-        let lines: Vec<ScopeLine> = doubtful.iter().copied().map(line).collect();
-        let Some(line) = lines.first() else {
-            return Ok(());
-        };
-
-        let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
-        let intake = Intake::new(self.cluster.clone());
-        let here = intake
-            .accounts_with_records((jurisdiction, key), &lines, case)
-            .await?;
-        let accounts: Vec<String> = (0..doubtful.len())
-            .filter(|index| !here.contains(index))
-            .map(|index| marked(plain(doubtful[index])))
-            .collect();
-        if accounts.is_empty() {
-            return Ok(());
-        }
-
-        let as_clerk = self.jurisdictions_for(caller, Post::Clerk)?;
-        let keys: BTreeMap<_, _> = self
-            .custodies
-            .iter()
-            .filter(|(other, _)| **other != jurisdiction && as_clerk.contains(other))
-            .map(|(other, custody)| (*other, &custody.pseudonyms))
-            .collect();
-
-        let asked = AskedAccounts {
-            accounts: &accounts,
-            line,
-            case,
-        };
-        let elsewhere = look_for_records(&self.cluster, &keys, asked).await?;
-        if !(0..accounts.len()).all(|index| elsewhere.has_records(index)) {
-            if ask.subjects.iter().any(|subject| has_mark(subject)) {
-                let reason = "only orders use the mark account(ID): give the id alone, or set \
-                              accounts_as_written if this really is the id";
-                return Err(Problem::input("subjects", "ambiguous", reason));
-            }
-
-            let named = ask
-                .subjects
-                .iter()
-                .find_map(|subject| number_or_address(subject));
-            let kind = named.map_or(Category::Phone, |(kind, _)| kind);
-            return refuse(AccountError::of_identifier(kind));
-        }
-
-        Ok(())
+            .find_map(|subject| number_or_address(subject));
+        let kind = named.map_or(Category::Phone, |(kind, _)| kind);
+        Err(not_an_account("subjects", kind))
     }
 
     /// Builds a hold's order. Its time is rounded down to the hour, so repeating the call within

@@ -36,6 +36,7 @@ mod call_backs;
 mod cases;
 pub mod config;
 mod corrections;
+mod doubtful_accounts;
 mod entering;
 mod entry_plan;
 mod entry_reply;

@@ -147,6 +147,13 @@ impl Desk {
             check_recipient(trust, &ask.recipient)?;
         }
 
+        // The console has no way to insist, and a second person compares such an id instead.
+        if !is_search && caller.role != PERSON && ask.accounts_as_written != Some(true) {
+            let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
+            Box::pin(self.check_national_numbers(caller, jurisdiction, subjects, &order.reference))
+                .await?;
+        }
+
         let call = EntryCall {
             caller,
             parameters,

@@ -252,6 +252,9 @@ shapes! {
         /// search discloses no records.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub search: Option<bool>,
+        /// Accept an account id that looks like a phone number and has no records.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub accounts_as_written: Option<bool>,
     }
 
     /// A summary of a valid order. It does not identify any subject.
@@ -637,6 +640,7 @@ impl EnterRequest {
             attachments: Vec::new(),
             findings: None,
             recipient,
+            accounts_as_written: None,
             cap: None,
             generation: None,
             subjects: None,

@@ -545,6 +545,7 @@ fn request_from_options(options: &EnterOptions) -> Result<(EnterRequest, Recipie
         to: moment("to", &options.to)?,
         again: None,
         search: None,
+        accounts_as_written: None,
     };
     Ok((ask, recipient))
 }

@@ -389,6 +389,7 @@ impl EntryFields {
             to: to.map(Moment),
             again: None,
             search: is_search.then_some(true),
+            accounts_as_written: None,
         })
     }
 }
