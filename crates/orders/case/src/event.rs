@@ -220,10 +220,6 @@ pub enum PartChange {
     Gathered,
     /// This program has entered it in a clerk's name.
     TypedBy(Name),
-    /// Its order may need these other jurisdictions.
-    MayNeed(Vec<Jurisdiction>),
-    /// Its order needs exactly these.
-    Needs(BTreeSet<Jurisdiction>),
     /// These jurisdictions could not be asked for the last address.
     Unasked(Unasked),
     /// Its authority knows of all retractions up to this time.

@@ -32,9 +32,6 @@ pub struct Part {
     /// records.
     #[serde(default, skip_serializing_if = "Unasked::is_empty")]
     pub unasked: Unasked,
-    /// The other jurisdictions that its order needs, if it was entered without an arrival.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub needs: BTreeSet<Jurisdiction>,
     /// The program that entered the request in a clerk's name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub typed_by: Option<Name>,
@@ -54,7 +51,6 @@ impl Part {
             reminders: BTreeSet::new(),
             facts: None,
             unasked: Unasked::default(),
-            needs: BTreeSet::new(),
             typed_by: None,
             corrected_at: None,
         }
@@ -102,7 +98,6 @@ impl Part {
             self.unasked.clone_from(&other.unasked);
         }
 
-        self.needs.extend(&other.needs);
         self.corrected_at = self.corrected_at.max(other.corrected_at);
         self.typed_by = self.typed_by.take().or(other.typed_by.clone());
 
@@ -122,7 +117,6 @@ impl Part {
         if self.facts.take_if(is_old).is_some() {
             self.reminders.clear();
             self.unasked = Unasked::default();
-            self.needs.clear();
             self.typed_by = None;
         }
     }

@@ -9,13 +9,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::desk::{AskedHoldings, EnterRequest, Nothing, OfArrival, RecordPlaces};
-use bailiwick_case::plan::{self, add_findings};
-use bailiwick_case::{Case, Change, PartChange};
+use bailiwick_case::plan;
+use bailiwick_case::{Case, Change};
 use bailiwick_casework::plan::Demand;
 use bailiwick_casework::same_case::refusing_places;
-use bailiwick_casework::standing::{
-    Finding, MissingChoice, MissingPart, PartStanding, Stage, Whereabouts, standing,
-};
+use bailiwick_casework::standing::{Finding, MissingChoice, MissingPart, Whereabouts};
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
@@ -37,8 +35,6 @@ const LOOKUP_TIMEOUT: Duration = Duration::from_secs(12);
 /// What one entry shows about the jurisdictions that its order needs.
 #[derive(Clone)]
 pub(super) struct EntryPlaces {
-    order: Order,
-    here: Jurisdiction,
     accounts: Vec<String>,
     /// Whether the request has the order's kinds and period, so that its look-up speaks for the
     /// order.
@@ -90,8 +86,6 @@ impl EntryPlaces {
         };
 
         Self {
-            order: order.clone(),
-            here,
             accounts,
             is_whole: ask.kinds.is_none() && ask.from.is_none() && ask.to.is_none(),
             others: desk
@@ -104,24 +98,6 @@ impl EntryPlaces {
             refusing,
             searchable,
         }
-    }
-
-    /// Returns the other jurisdictions that the order may need, for all that is known before the
-    /// look-ups.
-    pub(super) fn possible_needs(&self) -> Vec<Jurisdiction> {
-        let others: &[Jurisdiction] = if self.accounts.is_empty() {
-            &[]
-        } else {
-            &self.others
-        };
-        others
-            .iter()
-            .chain(&self.searchable)
-            .copied()
-            .filter(|jurisdiction| {
-                *jurisdiction != self.here && !self.refusing.contains(jurisdiction)
-            })
-            .collect()
     }
 
     /// Returns what the order's case keeps about the entry.
@@ -297,52 +273,18 @@ impl Desk {
         places: &EntryPlaces,
         records: Option<&RecordPlaces>,
     ) -> Result<Vec<MissingPart>, Problem> {
-        let known = records.cloned().unwrap_or_default();
-        let request = (places.here, view.id);
-        if let Some(id) = arrival {
-            self.change(id, Change::LookedUp(view.id, places.findings(&known)))
-                .await?;
-            self.look_up_case(caller, id, &places.silent, &known)
-                .await?;
-            let case = self.inbox.get(id).filter(Case::is_partly_entered);
-            return Ok(case.map_or_else(Vec::new, |case| case.missing_parts()));
-        }
-
-        // Without a case, only a request's own letter can say anything about other jurisdictions.
-        let is_search = view.request.purpose == Purpose::Search;
-        if view.selection.count > 0 && !is_search {
+        // Without a case, the desk writes no denial that would depend on other jurisdictions.
+        let Some(id) = arrival else {
             return Ok(Vec::new());
-        }
-
-        let mut whereabouts = Whereabouts::default();
-        places.for_case().add_to(places.here, &mut whereabouts);
-        add_findings(&mut whereabouts, places.findings(&known));
-
-        let lookups = Lookups {
-            order: &places.order,
-            whereabouts: &whereabouts,
-            involved: [places.here].into(),
-            announced: BTreeSet::new(),
-            silent: &places.silent,
         };
-        let findings = self.make_lookups(caller, lookups, &known).await;
-        add_findings(&mut whereabouts, findings);
 
-        let own = PartStanding {
-            jurisdiction: places.here,
-            is_search,
-            stage: Stage::Waiting,
-        };
-        let standing = standing(&whereabouts, &[own], false);
-        let needs = standing
-            .missing()
-            .iter()
-            .map(|part| part.jurisdiction)
-            .collect();
-        self.change_part(request, PartChange::Needs(needs)).await?;
-
-        // The desk cannot tell whether the caller has already entered those requests.
-        Ok(Vec::new())
+        let known = records.cloned().unwrap_or_default();
+        self.change(id, Change::LookedUp(view.id, places.findings(&known)))
+            .await?;
+        self.look_up_case(caller, id, &places.silent, &known)
+            .await?;
+        let case = self.inbox.get(id).filter(Case::is_partly_entered);
+        Ok(case.map_or_else(Vec::new, |case| case.missing_parts()))
     }
 }
 

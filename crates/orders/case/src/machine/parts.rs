@@ -44,8 +44,6 @@ impl Work<'_> {
             PartChange::Merged(other) => part.merge(&other),
             PartChange::Gathered => {}
             PartChange::TypedBy(program) => part.typed_by = Some(program),
-            PartChange::MayNeed(jurisdictions) => part.needs.extend(jurisdictions),
-            PartChange::Needs(jurisdictions) => part.needs = jurisdictions,
             PartChange::Unasked(unasked) => part.unasked = unasked,
             PartChange::Corrected(at) => part.corrected_at = Some(at),
             PartChange::Reminded(id) => {

@@ -541,11 +541,6 @@ impl Desk {
         let arrival = parameters.arrival;
         let is_empty = view.selection.count == 0;
 
-        // An entry that is interrupted during its look-ups must not leave a final denial.
-        if arrival.is_none() && (is_empty || entry.is_search) {
-            self.change_part(request, PartChange::MayNeed(places.possible_needs()))
-                .await?;
-        }
         if is_empty {
             let unasked = sent.submission.unasked.clone();
             self.change_part(request, PartChange::Unasked(unasked))
