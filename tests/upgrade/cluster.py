@@ -52,6 +52,10 @@ class Cluster:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 dev.wait(10)
         self.stop("dev")
+        # `dev` has named its clerk's desk in the profiles, and that desk does not run here.
+        for profile in self.data.glob("profiles/*.toml"):
+            lines = profile.read_text().splitlines(keepends=True)
+            profile.write_text("".join(line for line in lines if not line.startswith("desk =")))
         for service in SERVICES:
             self.start(service, program)
         for service in SERVICES:

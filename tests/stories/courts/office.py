@@ -228,15 +228,17 @@ class Office:
         return self.services.attempt("desk-1", "disclose", "open", *request)
 
     def open_with_and_without_desk(self, case: Case) -> None:
-        """A command opens records that are not held back, and warns only while the desk is down."""
+        """A command opens records that are not held back. While the desk is down, a caseworker must vouch for the mailbox."""
         with_desk = self.open_by_command(case)
         self.services.kill_desk()
         without_desk = self.open_by_command(case)
+        self.services.run("anna", "request", "state", self.requests[case][-1], "mailbox-checked", "--jurisdiction", "DE", "--yes")
+        overridden = self.open_by_command(case)
         self.services.restart_desk()
-        for done, is_warned in [(with_desk, False), (without_desk, True)]:
+        for done, opens, is_silent in [(with_desk, True, False), (without_desk, False, True), (overridden, True, True)]:
             phone = self.phones[target(case, case.version.account)]
-            assert phone in done.stdout, f"the command has not opened {case}: {done.stderr}"
-            assert ("could not ask the desk" in done.stderr) == is_warned, done.stderr
+            assert (phone in done.stdout) == opens, f"{case} should open: {opens}; {done.stderr}"
+            assert ("could not ask the desk" in " ".join(done.stderr.split())) == is_silent, done.stderr
 
     def open_records(self, case: Case) -> None:
         if not self.has_opened_by_command:

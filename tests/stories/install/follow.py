@@ -438,9 +438,14 @@ def check_lost_record(clerk, subject):
     require(code == 0 and "no-data" in output and re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
     code, output = clerk.run(f"bailiwick record list --subject {subject[0]} --jurisdiction FR --case routine")
     require(code == 0 and "FR may have lost records" in " ".join(output.split()), f"the list does not mention the loss: {output}")
-    code, output = clerk.run("bailiwick request letter 2027/5 --language en")
+    code, output = clerk.run(f"bailiwick request letter 2027/5 --order {order_file(enter)} --language en")
     print(output, end="")
     require(code == 0 and "we may have lost data" in " ".join(output.split()), "the letter does not mention the loss")
+
+
+def order_file(enter):
+    """Returns the file that an `order enter` command enters."""
+    return re.search(r"order enter (\S+)", enter)[1]
 
 
 def order_steps(subject, reference):

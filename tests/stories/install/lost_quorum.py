@@ -110,7 +110,7 @@ def letter_without_records(clerk: Host, account: str, reference: str) -> str:
     enter = order_steps((account, ""), reference)[0].command
     COURT.deliver(enter, clerk.path(clerk.home))
     require("no-data" in said(clerk, enter), f"the new cluster has records of {account}")
-    return said(clerk, f"bailiwick request letter {reference} --language en")
+    return said(clerk, f"bailiwick request letter {reference} --order {follow.order_file(enter)} --language en")
 
 
 def check_corrections(hosts: dict[str, Host]) -> None:

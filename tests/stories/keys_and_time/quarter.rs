@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, ensure};
-use bailiwick_devcluster::layout::AUDITOR;
+use bailiwick_devcluster::layout::{AUDITOR, RECIPIENT};
 use bailiwick_tests::{PATIENCE, Size, eventually, failed};
 use bailiwick_types::Quarter;
 use serde_json::Value;
@@ -22,8 +22,19 @@ fn two_cases(story: &Story) -> anyhow::Result<()> {
     let answered = story.request("alice", &window, "answered")?;
     story.request("alice", &window, "open")?;
     story.approve(&answered, &APPROVING)?;
+
+    // Records that were only printed open again, and only a file completes their delivery.
     let opened = story.open(&answered, "60")?;
     opened.map_err(|failure| anyhow::anyhow!("not opened: {failure}"))?;
+    let file = story
+        .cluster
+        .root()
+        .join("answer.ndjson")
+        .display()
+        .to_string();
+    story.done(RECIPIENT, &["disclose", "open", &answered, "--out", &file])?;
+    let shown = story.done(AUDITOR, &["request", "show", &answered])?;
+    ensure!(shown["state"] == "delivered", "{shown}");
     Ok(())
 }
 

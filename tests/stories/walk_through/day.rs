@@ -428,8 +428,8 @@ async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
         ensure!(case.answer(package)? == [["gustav", "+33612345606"].map(str::to_owned)]);
     }
 
-    let form = "request letter 2026/106 --order epoc.xml --annex-iii --code data_not_held \
-                --explanation 'Konto: nobody-here.' --out annex.txt";
+    let form = "request letter 2026/106 --order order-signed.json --original epoc.xml --annex-iii \
+                --code data_not_held --explanation 'Konto: nobody-here.' --out annex.txt";
     case.types(INTAKE, form).await?;
 
     let form = case.text("annex.txt")?;

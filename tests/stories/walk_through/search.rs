@@ -214,6 +214,10 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     ensure!(said.contains("other ports"), "{said}");
 
     let letter = "request letter 2026/108 --order other-port.json --code data_not_held --found found.json --language en";
+    let said = case
+        .fails(INTAKE, &letter.replace("--found found.json", ""))
+        .await?;
+    ensure!(said.contains("the result of the order's search"), "{said}");
     let letter = case.types(INTAKE, letter).await?.to_string();
     ensure!(letter.contains("Others used this address"), "{letter}");
 

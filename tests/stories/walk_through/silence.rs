@@ -6,6 +6,7 @@ use anyhow::{Context, ensure};
 use bailiwick_answer::order::Outline;
 use bailiwick_answer::pdf::text_of;
 use bailiwick_casework::gate::Statement;
+use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::intake::read_request;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_envelope::case::RequestView;
@@ -156,7 +157,19 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
         .replace("authorities = [", "authorities = [\"amtsgericht-berlin\", ");
     std::fs::write(&path, policy.replace("forums = [", "forums = [\"DE\", "))?;
 
-    let _desk = start_desk(cluster, binary).await?;
+    // The clerk's commands ask this desk too.
+    let path = cluster.root().join(format!("{INTAKE}/{INTAKE}.toml"));
+    let config = std::fs::read_to_string(&path)?;
+    let callers = format!("callers = [\"{INTAKE}\", ");
+    std::fs::write(&path, config.replace("callers = [", &callers))?;
+
+    let desk = start_desk(cluster, binary).await?;
+    let profile = cluster.stage.layout.profile(INTAKE);
+    let without_desk = std::fs::read_to_string(&profile)?;
+    let port = cluster.stage.layout.ports().desk();
+    let with_desk = format!("desk = \"https://127.0.0.1:{port}\"\n{without_desk}");
+    std::fs::write(&profile, with_desk)?;
+
     let mut found = DeskCase::open(cluster, "2026/190", "sven").await?;
     let mut empty = DeskCase::open(cluster, "2026/191", "tess").await?;
     let mut unknown = DeskCase::of_order(cluster, "2026/192", order("2026/192", "vera")?).await?;
@@ -206,9 +219,32 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
 
     drop(paused);
 
+    // This desk has no console, and so no e-mails. One with a console sends this note by itself.
+    let id = first["id"].as_str().context("an id")?;
+    let note = MailNote {
+        case_number: Some([1; 4]),
+        ..MailNote::default()
+    };
+    let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
+    note.send(&reach, "DE".parse()?, id.parse()?).await?;
+
     found.case.is_approved("DE").await?;
     let open = "disclose open 2026/190 --jurisdiction DE --order order.json --package answer --language en";
+
+    // The recipient's profile names no desk, so only a caseworker's word lets the records open.
+    let said = found.case.fails(RECIPIENT, open).await?;
+    ensure!(said.contains("the profile names no desk"), "{said}");
+    let check = "request state 2026/190 mailbox-checked --jurisdiction DE --yes";
+    found.case.types("anna", check).await?;
     found.case.types(RECIPIENT, open).await?;
+
+    let path = format!("/v1/requests/DE/{id}/history");
+    let (_, history) = found.desk.json("GET", &path, &Value::Null).await?;
+    let mut events = history["events"].as_array().into_iter().flatten();
+    ensure!(
+        events.any(|event| event["outcome"] == "mailbox-checked" && event["by"] == "anna"),
+        "{history}"
+    );
 
     let answer = text(&std::fs::read(
         found.case.folder().join("answer/answer.pdf"),
@@ -237,7 +273,36 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
 
     with_records_abroad(cluster).await?;
     without_its_lead(cluster).await?;
-    empty_requests_entered_again(cluster).await
+    empty_requests_entered_again(cluster).await?;
+    with_a_national_number(cluster).await?;
+
+    // The desk supplies the order's text, and its silence holds the denial back.
+    let deny = "request letter 2026/192 --language en";
+    let letter = unknown.case.types(INTAKE, deny).await?.to_string();
+    ensure!(letter.contains("vera"), "{letter}");
+    drop(desk);
+    let deny = format!("{deny} --order order-signed.json");
+    let said = unknown.case.fails(INTAKE, &deny).await?;
+    ensure!(said.contains("could not ask the desk"), "{said}");
+    Ok(std::fs::write(&profile, without_desk)?)
+}
+
+/// The desk takes a number in national form for an account only if the program insists.
+async fn with_a_national_number(cluster: &Running) -> anyhow::Result<()> {
+    let typed = order("2026/198", "01713920033")?;
+    let mut case = DeskCase::of_order(cluster, "2026/198", typed).await?;
+    let refused = case.enter("DE").await?;
+    ensure!(
+        refused["error"]["field"] == "order.scope.subjects",
+        "{refused}"
+    );
+
+    let package: Value = serde_json::from_str(&case.case.text("order-signed.json")?)?;
+    let body = json!({"package": package, "recipient": "desk-1", "accounts_as_written": true});
+    let path = format!("/v1/requests/DE?arrival={}", case.arrival);
+    let (_, entered) = case.desk.json("POST", &path, &body).await?;
+    ensure!(entered["id"].is_string(), "{entered}");
+    Ok(())
 }
 
 /// The desk warns a program that enters a German order only in France, until it adds the lead.

@@ -129,13 +129,12 @@ pub(super) async fn again_after_a_wrong_denial(cluster: &Running) -> anyhow::Res
     let letter = advised.replace("ORDER", "order-signed.json --language en");
     let text = field(&case.types(INTAKE, &letter).await?, "letter")?;
     ensure!(text.contains("for part of your order"), "{text}");
-    for (line, is_warned) in [
-        (letter.as_str(), false),
-        (&advised.replace("--order ORDER", ""), true),
-    ] {
-        let said = String::from_utf8(case.output(INTAKE, line).await?.stderr)?;
-        ensure!(said.contains("only the order shows") == is_warned, "{said}");
-    }
+    let without_order = advised.replace("--order ORDER", "");
+    let said = case.fails(INTAKE, &without_order).await?;
+    ensure!(
+        said.contains("the order's text, as it was entered"),
+        "{said}"
+    );
 
     let recall = format!("request recall {wrong} --reason 'a wrong time'");
     let said = case.fails(INTAKE, &recall).await?;

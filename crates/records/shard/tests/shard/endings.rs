@@ -138,3 +138,25 @@ fn a_check_of_the_mailbox_is_logged_and_changes_nothing_else() {
     let command = CommandBody::StateCase { statement };
     assert_eq!(command.version(), Feature::MailboxChecks.version());
 }
+
+#[test]
+fn a_check_of_the_mailbox_is_logged_and_changes_nothing_else() {
+    let mut world = stocked();
+    let [open, disclosed] = [1, 2].map(|salt| enter(&mut world, salt, salt));
+    world.approve(disclosed);
+    world.disclose(disclosed);
+
+    for (id, state) in [(open, State::InReview), (disclosed, State::Disclosed)] {
+        let before = world.view(id);
+        assert_eq!(world.stated(id, "intake-2", Stated::MailboxChecked), state);
+
+        let mut after = world.view(id);
+        let check = after.case.as_mut().unwrap().statements.pop().unwrap();
+        assert_eq!(check.by.as_str(), "intake-2");
+        assert_eq!(after, before);
+    }
+
+    world.adopt_version(version_before(Feature::MailboxChecks));
+    let early = world.say(open, "intake-1", Stated::MailboxChecked);
+    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+}

@@ -2,7 +2,7 @@
 
 use bailiwick_envelope::leaf::LeafKind;
 use bailiwick_envelope::order::{CASE_NUMBER_PART, FilePart, SealedFile};
-use bailiwick_shard::query::{CasePage, CaseQuery, history, search_cases};
+use bailiwick_shard::query::{CasePage, CaseQuery, case_number_part, history, search_cases};
 use bailiwick_shard::{CommandBody, Outcome};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
 use bailiwick_types::{RequestId, RequestState};
@@ -70,6 +70,16 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
     assert_eq!(kept, Outcome::Accepted);
 
     deliver(&mut world, german);
+    for (request, reader, may_read) in [
+        (german, "desk", true),
+        (german, "intake-1", true),
+        (german, "stranger", false),
+        (greek, "desk", false),
+    ] {
+        let number = case_number_part(&world.store, request, &name(reader)).unwrap();
+        assert_eq!(number.is_some(), may_read, "{reader}");
+    }
+
     let number = german.to_string();
     for (text, found) in [
         ("", vec![greek, german]),
