@@ -113,6 +113,14 @@ impl CaseAssembly<'_> {
     }
 }
 
+/// Returns whether the log has a vote of the rights panel against a request.
+pub(crate) fn has_vote_against(follower: &LogFollower, request: RequestId) -> bool {
+    follower
+        .order_history()
+        .case(request)
+        .is_some_and(|case| case.panel().iter().any(|(vote, _)| is_against(vote)))
+}
+
 /// Returns whether a vote is against its request, and is signed by the key that it names.
 fn is_against(vote: &PanelDecision) -> bool {
     vote.decision != Decision::Approve && vote.verify().is_ok()

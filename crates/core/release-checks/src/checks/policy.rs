@@ -14,6 +14,7 @@ use bailiwick_types::limits::STAMP_LEAD;
 use bailiwick_types::{Jurisdiction, RequestId, Role, SelectionId, Timestamp};
 
 use crate::case::KnownCase;
+use crate::case::panel_refusals::has_vote_against;
 use crate::checks::quorum::QuorumCertificate;
 use crate::checks::request::LoggedRequest;
 use crate::earlier_requests::Asker;
@@ -80,10 +81,11 @@ pub enum PolicyRefusal {
         /// The number that the policies require.
         needed: usize,
     },
-    /// A reviewer objected, and the rights panel has not cleared the request yet.
+    /// A reviewer or a member of the rights panel objected, and the panel has not cleared the
+    /// request yet.
     #[error(
-        "a reviewer objected, and {cleared} of the {needed} people needed from the rights panel \
-         have let the request continue"
+        "a reviewer or a member of the rights panel objected, and {cleared} of the {needed} people \
+         needed from the panel have let the request continue"
     )]
     Objection {
         /// The number of panel members who have cleared it.
@@ -151,7 +153,7 @@ impl PolicyPassed {
         let disclosure_request = request.request();
         check_quorums(policies, disclosure_request, quorum)?;
         check_second_look(trust, follower, request.id(), now)?;
-        check_panel(policies, disclosure_request, quorum, case)?;
+        check_panel(policies, follower, disclosure_request, quorum, case)?;
 
         let decisions: Vec<DecisionFact> = quorum
             .decisions()
@@ -358,16 +360,17 @@ pub(crate) fn panel_quorum(policies: &PolicyCopies, request: &DisclosureRequest)
         .unwrap_or(0)
 }
 
-/// Checks that the rights panel has cleared the request if a reviewer objected. Otherwise a leader
-/// could show it to the other reviewers as if there were no objection. A request without an order
-/// has no panel.
+/// Checks that the rights panel has cleared the request if a reviewer objected, or a member of the
+/// panel voted against it. Otherwise a leader could show it to the other reviewers as if nobody
+/// had. A request without an order has no panel.
 fn check_panel(
     policies: &PolicyCopies,
+    follower: &LogFollower,
     request: &DisclosureRequest,
     quorum: &QuorumCertificate,
     case: &KnownCase,
 ) -> Result<(), PolicyRefusal> {
-    if quorum.objections().is_empty() {
+    if quorum.objections().is_empty() && !has_vote_against(follower, request.id()) {
         return Ok(());
     }
     let Some(facts) = case.facts() else {

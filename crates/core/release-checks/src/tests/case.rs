@@ -227,6 +227,24 @@ fn an_objection_is_not_passed_over() {
     story.run_release_checks(&case).unwrap();
 }
 
+/// Attack: a member of the rights panel votes to refuse, and the leader lets the request leave the
+/// panel because the objection that sent it there no longer counts.
+#[test]
+fn a_vote_to_refuse_is_not_passed_over() {
+    let mut story = Story::new();
+    let filing = story.filing(1);
+    let case = story.submit_filing(filing);
+    let refusal = Decision::Refuse(RefusalCode::PressOrExpression);
+    story.log_panel_decision(&case, "rita", 1, refusal);
+    story.approve(&case);
+
+    let needed = 2;
+    let waiting = |cleared| ReleaseRefusal::Policy(PolicyRefusal::Objection { cleared, needed });
+    assert_eq!(story.run_release_checks(&case), Err(waiting(0)));
+    story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
+    assert_eq!(story.run_release_checks(&case), Err(waiting(1)));
+}
+
 /// Attack: a leader logs a fake release of an officer's earlier order, so that the first emergency
 /// order signed with a stolen key bypasses the rights panel.
 #[test]

@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms};
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::panel::PanelDecision;
@@ -161,6 +162,13 @@ impl CaseRow {
             turn: 1,
             ..Self::default()
         }
+    }
+
+    /// Returns whether a member of the rights panel has voted to refuse the request.
+    pub(crate) fn has_vote_against(&self) -> bool {
+        self.panel
+            .iter()
+            .any(|known| known.vote.decision != Decision::Approve)
     }
 
     /// Returns whether a person has stated that the subjects have been informed, or may be.

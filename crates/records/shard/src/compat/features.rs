@@ -371,4 +371,6 @@ features! {
     /// An authority's request that selects no records goes to the reviewers, and ends once a quorum
     /// of each committee's approvers has cleared its denial.
     ReviewedDenials = 23,
+    /// A request stays with the rights panel once a member has voted to refuse it.
+    LastingVotes = 23,
 }

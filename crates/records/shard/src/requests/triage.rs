@@ -192,7 +192,15 @@ pub(crate) fn advance(
     }
 
     let ends_unreleased = row.is_empty() && !empty::is_reviewed(machine.reader(), case)?;
-    let (event, refusal) = review_event(row, case, &certificates, ends_unreleased, machine.stamp);
+    let is_contested = case.has_vote_against() && machine.has(Feature::LastingVotes)?;
+    let (event, refusal) = review_event(
+        row,
+        case,
+        &certificates,
+        ends_unreleased,
+        is_contested,
+        machine.stamp,
+    );
     if event == Event::NothingFound {
         return empty::end(machine.reader(), row);
     }
@@ -314,11 +322,14 @@ fn any_role_is_blocked(
 /// and decisions. Returns the first event that applies and, for a refusal, its code.
 ///
 /// `ends_unreleased` is true for an empty request that [is not reviewed](empty::is_reviewed).
+/// A request that `is_contested` by a member of the rights panel waits for the panel, whatever sent
+/// it there.
 fn review_event(
     row: &RequestRow,
     case: &CaseRow,
     certificates: &[PeriodRow],
     ends_unreleased: bool,
+    is_contested: bool,
     now: Timestamp,
 ) -> (Event, Option<RefusalCode>) {
     let refuses = |a: &Assessment| matches!(a.disposition, Says::Refuse { .. });
@@ -361,7 +372,7 @@ fn review_event(
 
     let asks_for_panel = any(&|a| matches!(a.disposition, Says::Escalate { .. }));
     let reviewer_objects = terms.panel > 0 && reviewers_code(row).is_some();
-    if (asks_for_panel || reviewer_objects) && !case.panel_cleared {
+    if (asks_for_panel || reviewer_objects || is_contested) && !case.panel_cleared {
         return (Event::PanelAwaited, None);
     }
 

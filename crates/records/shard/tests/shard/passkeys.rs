@@ -6,15 +6,19 @@
 pub mod signer;
 
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
+use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::offer::KeyOffer;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
 use bailiwick_envelope::signers::{Grant, Right};
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_shard::rejection::DecisionRejection;
-use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, query};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Rejection, query};
 use bailiwick_types::{Digest, RequestId, RequestState, Role};
 use signer::{passkey, second_passkey, wrong_decisions};
 
+use crate::compat::version_before;
+use crate::orders::ticket;
 use crate::world::*;
 
 /// The committee and slot for which the passkey decides.
@@ -251,6 +255,53 @@ fn an_approval_that_is_taken_back_counts_no_more() {
 /// Attack: a page has two passkeys sign one statement, and sends the second decision after the
 /// first was taken back. That decision could never be taken back if the identical second look
 /// counted as a retry.
+/// Builds a request that is with the rights panel, because of an objection that can be taken back.
+fn objected(version: CommandVersion) -> (World, RequestId, SecondLook) {
+    let (mut world, _) = in_review();
+    world.seat_panel();
+    let id = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
+        request.reference = "2026/2".to_owned();
+    });
+    world.adopt_version(version);
+    world.assess_all(id, AssessedDisposition::Review);
+
+    let mut statement = world.statement(id, SEAT.0, SEAT.1);
+    statement.decision = Decision::Refuse(RefusalCode::Overbroad);
+    let objection = signer::decide(&statement);
+    world.by(PERSON, decide(objection.clone()));
+    assert_eq!(world.view(id).state, RequestState::Escalated);
+
+    let back = by_file(&world, &objection, LookAction::TakeBack, &own_key());
+    (world, id, back)
+}
+
+#[test]
+fn a_vote_to_refuse_outlasts_an_objection_that_is_taken_back() {
+    use RequestState::{Escalated, InReview, Refused};
+
+    let refusal = Decision::Refuse(RefusalCode::PressOrExpression);
+    let lasting = Feature::LastingVotes.version();
+    for (version, vote, state) in [
+        (lasting, refusal, Escalated),
+        (lasting, Decision::Approve, InReview),
+        (version_before(Feature::LastingVotes), refusal, InReview),
+    ] {
+        let (mut world, id, back) = objected(version);
+        world.panel(id, 1, vote);
+        look(&mut world, back);
+        let view = world.view(id);
+        assert_eq!((view.state, view.decisions.len()), (state, 0), "{vote:?}");
+    }
+
+    // The panel can then decide either way.
+    let (mut world, id, back) = objected(lasting);
+    world.panel(id, 1, refusal);
+    look(&mut world, back);
+    assert_eq!(world.panel(id, 2, Decision::Approve), Escalated);
+    assert_eq!(world.clone().panel(id, 3, refusal), Refused);
+    assert_eq!(world.panel(id, 3, Decision::Approve), InReview);
+}
+
 #[test]
 fn one_statement_of_two_passkeys_is_taken_back_twice() {
     let (mut world, id, approval) = approved();
