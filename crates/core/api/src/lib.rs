@@ -40,6 +40,8 @@ pub mod partition;
 #[cfg(feature = "full")]
 pub mod placement;
 pub mod queue;
+#[cfg(feature = "full")]
+pub mod referral;
 pub mod refusal;
 #[cfg(feature = "full")]
 pub mod register;

@@ -77,3 +77,40 @@ pub fn demanding_panel(
         .filter(|place| !refusing.contains(place))
         .collect()
 }
+
+/// Returns every reason for which these policies send an order to the panel, as far as the order
+/// and the clerk's findings show it. An approver's assessment names only the first rule.
+pub fn reasons_in_order(
+    order: &Order,
+    findings: &IntakeFindings,
+    policies: &[&Policy],
+) -> Vec<Reason> {
+    let mut reasons = Vec::new();
+    if findings.protected.iter().any(|groups| !groups.is_empty()) {
+        reasons.push(Reason::SubjectMayBeProtected);
+    }
+
+    let is_lawful_here = findings
+        .dual_criminality
+        .is_some_and(|found| !found.custody || !found.establishment);
+    for safeguards in policies.iter().filter_map(|it| Some(&it.law()?.safeguards)) {
+        let needs_waiver = order.offence.is_none()
+            || (safeguards.require_terms_violation && !order.terms_violation)
+            || (safeguards.dual_criminality && is_lawful_here);
+        let victim =
+            (order.is_victim_emergency() && needs_waiver).then_some(Reason::VictimForPanel);
+        for reason in reason_for_panel(safeguards, order)
+            .into_iter()
+            .chain(victim)
+        {
+            if !reasons.contains(&reason) {
+                reasons.push(reason);
+            }
+        }
+    }
+
+    if findings.conflict == Some(Conflict::Possible) {
+        reasons.push(Reason::ConflictPossible);
+    }
+    reasons
+}

@@ -74,6 +74,7 @@ pub use pages::second_look;
 pub use people::{EnrolledPasskey, EnrolledPerson, invite, remove, write_people};
 pub use words::capitalised;
 pub use words::codes::refusal_of;
+pub use words::referral::referral_sentences;
 
 /// How often to drop abandoned order drafts from memory.
 const DRAFT_CLEANUP_INTERVAL: Duration = Duration::from_secs(10 * 60);

@@ -331,7 +331,7 @@ fn checking() -> Routes {
         get(
             "/v1/requests/{jurisdiction}/{request}/objections",
             "readObjections",
-            "Read the written reasons for reviewers' objections. Only the rights panel can, in its console.",
+            "Read why the rights panel is asked, and the written reasons for reviewers' objections. Only the rights panel can, in its console.",
             objections::read,
         ),
         post(

@@ -23,6 +23,7 @@ use crate::lookup::read_named;
 use crate::options::GlobalOptions;
 use crate::output::note_fields;
 use crate::review::checklist::{KeptAnswers, answers};
+use crate::review::referral::reasons;
 use crate::review::{ReviewOptions, ensure_signed};
 
 /// `bailiwick panel`.
@@ -81,6 +82,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
         }
 
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
+        note_fields(&reasons(caller, &view).await?);
         note_fields(&details(&view, trust.as_ref()));
         let deed = match decision {
             Decision::Approve => "let the reviewers decide".to_owned(),

@@ -6,9 +6,9 @@ use bailiwick_types::Category;
 
 use super::world::{SHIPPED, World, jurisdiction, name, shipped};
 use crate::lead::Leads;
-use crate::panel::demanding_panel;
+use crate::panel::{demanding_panel, reasons_in_order};
 use crate::vocabulary::{Conflict, Priority, SubjectRole};
-use crate::{Disposition, IntakeFindings, Policy, RuleId, Stage};
+use crate::{Disposition, IntakeFindings, Policy, Reason, RuleId, Stage};
 
 /// A text of the European policy, and what replaces it.
 type Change = (&'static str, &'static str);
@@ -182,4 +182,24 @@ fn the_demand_for_the_panel_is_a_mark_in_the_findings() -> Result<(), DecodeErro
         assert!(IntakeFindings::from_bytes(&bytes).is_err());
     }
     Ok(())
+}
+
+#[test]
+fn one_reason_for_the_panel_does_not_hide_another() {
+    let order =
+        crate::Order::parse(include_str!("../../../../../config/order.json")).expect("valid");
+    let [usual, strict] = [policy("DE", &[]), policy("DE", &[FRAUD_IS_SPEECH])];
+    let nothing = IntakeFindings::default();
+    assert_eq!(reasons_in_order(&order, &nothing, &[&usual]), []);
+
+    let found = r#"{"conflict": "possible", "protected": ["journalist"]}"#;
+    let found = IntakeFindings::parse(found).expect("valid");
+    assert_eq!(
+        reasons_in_order(&order, &found, &[&usual, &strict, &strict]),
+        [
+            Reason::SubjectMayBeProtected,
+            Reason::SpeechOffence,
+            Reason::ConflictPossible
+        ]
+    );
 }

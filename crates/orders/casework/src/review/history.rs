@@ -59,6 +59,24 @@ pub async fn events(
     Ok(events_from_leaves(&view, &leaves, signers))
 }
 
+/// Returns whether `event` is a reviewer's objection, its taking back, or a vote of the rights
+/// panel. `events` is the whole history.
+pub fn is_dispute(event: &CaseEvent, events: &[CaseEvent]) -> bool {
+    let objects = |said: &CaseEvent| said.outcome.as_deref() != Some("approve");
+    match event.what.as_str() {
+        "panel-decided" => true,
+        "decided" => objects(event),
+        "taken-back" => events
+            .iter()
+            .take_while(|earlier| *earlier != event)
+            .filter(|earlier| earlier.what == "decided")
+            .filter(|earlier| (earlier.role, earlier.slot) == (event.role, event.slot))
+            .last()
+            .is_some_and(objects),
+        _ => false,
+    }
+}
+
 fn events_from_leaves(
     view: &RequestView,
     leaves: &[OpenedLeaf],

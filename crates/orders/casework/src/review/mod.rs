@@ -6,5 +6,6 @@ pub mod earlier_owner;
 pub mod findings;
 pub mod history;
 pub mod queue;
+pub mod referral;
 mod search_places;
 pub mod views;

@@ -15,8 +15,9 @@ use bailiwick_api::desk::{
     SignerDetail, ToSign, Withdrawal,
 };
 use bailiwick_api::edge::{ErrorBody, FieldError};
-use bailiwick_api::objection::{ObjectionList, OpenedObjection};
+use bailiwick_api::objection::OpenedObjection;
 use bailiwick_api::packages::{PackageLine, PackageList, ToOpen};
+use bailiwick_api::referral::{PanelFile, Referral};
 use bailiwick_casework::call_back::CallPlan;
 use bailiwick_casework::entry::read_package;
 use bailiwick_casework::entry_plan::{EntryPlan, PlannedRequest};
@@ -117,6 +118,8 @@ pub(crate) struct Desk {
     pub(crate) statements: Mutex<Vec<CaseStatement>>,
     /// Whether it takes a statement without confirming it.
     pub(crate) drops_confirmations: Mutex<bool>,
+    /// Why the rights panel is asked.
+    pub(crate) referral: Mutex<Option<Referral>>,
     /// Every decision of the rights panel.
     pub(crate) decisions: Mutex<Vec<PanelDecision>>,
 }
@@ -530,7 +533,7 @@ fn escalated(desk: &Desk) -> RequestDetail {
     }
 }
 
-async fn objections() -> Json<ObjectionList> {
+async fn objections(State(desk): State<Arc<Desk>>) -> Json<PanelFile> {
     let mut objection =
         OpenedObjection::new(Role::Workflow, Slot::new(2).expect("a slot"), "overbroad");
     objection.person = Some(name("ben"));
@@ -538,10 +541,11 @@ async fn objections() -> Json<ObjectionList> {
         "Is the order authentic? no: no seal\nObjection: {}\n",
         super::OBJECTION
     ));
-    let mut list = ObjectionList::default();
-    list.objections.push(objection);
-    list.order = Some(include_str!("../../../../../config/order.json").to_owned());
-    Json(list)
+    Json(PanelFile {
+        objections: vec![objection],
+        order: Some(include_str!("../../../../../config/order.json").to_owned()),
+        referral: desk.referral.lock().expect("unpoisoned").clone(),
+    })
 }
 
 async fn call(State(desk): State<Arc<Desk>>) -> Response {

@@ -19,6 +19,7 @@ pub(crate) mod offences;
 pub(crate) mod office;
 pub(crate) mod page_errors;
 pub(crate) mod reasons;
+pub(crate) mod referral;
 pub(crate) mod remarks;
 pub(crate) mod rules;
 

@@ -2351,3 +2351,20 @@ confirmation-waiting = Eine Sicherung wartet noch auf ein Ausschussmitglied und 
 confirmation-intro = Das Schreiben sagt, was in diesem Moment gesichert ist. Senden Sie es erneut, wenn die Sicherung verlängert oder berichtigt wird.
 confirmation-sent = Ich habe das Schreiben auf anderem Weg gesendet
 confirmation-unprotected = Möglicherweise sind nicht alle Datensätze gesichert zu: { $subjects }. Das Schreiben sagt das.
+
+## referral
+referral-title = Warum das Gremium gefragt wird
+referral-protected = Bei der Erfassung wurde festgestellt, dass die Person besonders geschützt ist: { $group }.
+referral-refused = Das Gremium hat am { $day } ein früheres Ersuchen zu dieser Person abgelehnt ({ $authority }, { $reference }). Sein Grund: { $reasons }.
+referral-conduct = Die Anordnung beschreibt sie als „{ $conduct }“.
+referral-objected = Ein Ausschussmitglied, { $who }, hat Einwand erhoben: { $reason }.
+referral-taken-back = { $who } hat diesen Einwand zurückgenommen.
+referral-vote = Ein Mitglied des Gremiums hat für die Ablehnung gestimmt. Deshalb muss das Gremium weiterhin entscheiden. Der Grund dieses Mitglieds: { $reason }.
+referral-ended = In derselben Sache wurde eine Anordnung zurückgenommen, aufgehoben, beanstandet oder nicht rechtzeitig validiert. Prüfen Sie, ob diese hier noch gilt.
+referral-offence = Bei der Straftat geht es um Äußerungen oder um Politik, oder eine Richtlinie weist alle Fälle dieser Art oder aus diesem Staat dem Gremium zu.
+referral-emergency = Die Anordnung beruft sich auf einen Notfall. Prüfen Sie, ob es die erste Anordnung der unterzeichnenden Person ist und ob nur ein Anruf sie bestätigt.
+referral-person = Die Person ist besonders geschützt, etwa als Journalistin oder Anwalt, oder das Gremium hat ein früheres Ersuchen zu ihr abgelehnt.
+referral-lacks-order = Die Anordnung und die Feststellungen der Erfassung sind hier nicht lesbar. Es kann daher weitere Gründe geben. Lassen Sie sich beides von einem Ausschussmitglied zeigen.
+referral-lacks-requests = Nicht alle früheren Ersuchen konnten gelesen werden. Vielleicht hat das Gremium ein weiteres zu dieser Person abgelehnt.
+referral-unknown = Die Gründe können gerade nicht gelesen werden. Fragen Sie ein Ausschussmitglied, bevor Sie entscheiden.
+referral-disputes = Einwände und Stimmen des Gremiums

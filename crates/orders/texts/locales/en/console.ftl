@@ -2767,3 +2767,33 @@ confirmation-sent = I have sent the letter in another way
 
 # Values: $subjects
 confirmation-unprotected = Some records may not be preserved for: { $subjects }. The letter says so.
+
+## referral: Why the rights panel is asked about a request.
+referral-title = Why the panel is asked
+
+# Values: $group
+referral-protected = The clerk has found that the person is specially protected: { $group }.
+
+# Values: $day, $authority, $reference, $reasons
+referral-refused = The panel refused an earlier request about this person on { $day } ({ $authority }, { $reference }). Its reason: { $reasons }.
+
+# Values: $conduct
+referral-conduct = The order describes it as “{ $conduct }”.
+
+# Values: $who, $reason
+referral-objected = A reviewer, { $who }, has objected: { $reason }.
+
+# Values: $who
+referral-taken-back = { $who } has taken that objection back.
+
+# Values: $reason
+referral-vote = A member of the panel has voted to refuse, so the panel must still decide. That member's reason: { $reason }.
+
+referral-ended = An order in the same case was withdrawn, annulled, objected to or not validated in time. Check that this one still stands.
+referral-offence = The offence concerns speech or is political, or a policy sends all cases of this kind or from this state to the panel.
+referral-emergency = The order claims an emergency. Check whether it is the officer's first order, and whether only a phone call confirms it.
+referral-person = The person is specially protected, for example as a journalist or a lawyer, or the panel has refused an earlier request about them.
+referral-lacks-order = The order and the clerk's findings cannot be read here, so there may be further reasons. Ask a reviewer to show them to you.
+referral-lacks-requests = Not all earlier requests could be read, so the panel may have refused another one about this person.
+referral-unknown = The reasons cannot be read at the moment. Ask a reviewer before you decide.
+referral-disputes = Objections and the panel's votes

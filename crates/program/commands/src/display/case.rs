@@ -8,6 +8,7 @@ use bailiwick_client::{Cluster, related};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::{CaseView, RequestView};
+use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::ticket::TicketError;
 use bailiwick_policy::{RuleId, is_same_reference};
 use bailiwick_types::Jurisdiction;
@@ -50,14 +51,7 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
         fields.push(("stated", words));
     }
 
-    for decision in &case.panel {
-        let words = match decision.decision {
-            Decision::Approve => "lets it continue".to_owned(),
-            Decision::Refuse(code) => format!("refuses: {}", code.as_str()),
-        };
-        fields.push(("rights panel", format!("seat {} {words}", decision.seat)));
-    }
-
+    fields.extend(panel_votes(case));
     if let Some(due) = case.decide_by {
         fields.push(("decision due", due.to_string()));
     }
@@ -67,6 +61,18 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
     }
 
     fields
+}
+
+/// Returns a display field for each vote of the rights panel.
+pub(crate) fn panel_votes(case: &CaseView) -> Vec<(&'static str, String)> {
+    let field = |vote: &PanelDecision| {
+        let words = match vote.decision {
+            Decision::Approve => "lets it continue".to_owned(),
+            Decision::Refuse(code) => format!("refuses: {}", code.as_str()),
+        };
+        ("rights panel", format!("seat {} {words}", vote.seat))
+    };
+    case.panel.iter().map(field).collect()
 }
 
 /// Formats an approver's assessment, for example as `workflow 1: refuse as political_offence, R12`.

@@ -9,6 +9,7 @@ pub mod enrol;
 pub mod look;
 pub(crate) mod objection;
 pub mod queue;
+pub(crate) mod referral;
 pub mod second_look;
 
 use std::path::PathBuf;
@@ -33,7 +34,7 @@ use clap::{Args, Subcommand};
 
 use crate::caller::Caller;
 use crate::confirmation::ensure_yes;
-use crate::display::case::related_requests;
+use crate::display::case::{panel_votes, related_requests};
 use crate::display::{approvals, details, objections, summary};
 use crate::lookup::read_named;
 use crate::options::GlobalOptions;
@@ -246,7 +247,11 @@ async fn show(
 ) -> Result<(), Failure> {
     let view = read_named(caller, request, jurisdiction).await?;
     let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
-    let mut fields = details(&view, trust.as_ref());
+    let mut fields = match caller.profile.panel {
+        Some(_) => referral::reasons(caller, &view).await?,
+        None => Vec::new(),
+    };
+    fields.extend(details(&view, trust.as_ref()));
     fields.extend(Doubts::read(&caller.cluster, &view).await.fields());
     let earlier_owner = EarlierOwner::read(&caller.cluster, &view).await;
     fields.extend(earlier_owner.map(EarlierOwner::field));
@@ -307,6 +312,9 @@ fn confirm_decision(
     yes: bool,
 ) -> Result<(), Failure> {
     note_fields(&[summary(view), objections(view, trust)].concat());
+    if let Some(case) = &view.case {
+        note_fields(&panel_votes(case));
+    }
     if matches!(decision, Decision::Refuse(_)) && has_panel(view.case.as_ref()) {
         note(&consequences(view, section.role, trust));
     }

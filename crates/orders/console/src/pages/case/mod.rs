@@ -65,6 +65,8 @@ struct CasePage {
     sections: Vec<Section>,
     days: Vec<Bar>,
     policies: Vec<Policy>,
+    /// Who has objected and how the rights panel has voted, the oldest first.
+    disputes: Vec<String>,
     events: Vec<Event>,
     earlier: Vec<ListedRequest>,
     /// The sentences that say what the list of earlier requests covers, each with its CSS class.
@@ -252,6 +254,12 @@ fn case_page(
         sections,
         days: facts::bars(language, &file.days),
         policies: findings::policies(language, file),
+        disputes: events
+            .iter()
+            .rev()
+            .filter(|event| event.is_dispute && form.is_some())
+            .map(|event| format!("{} {}", event.who, event.what))
+            .collect(),
         events,
         earlier: findings::earlier(&visit.console, language, file),
         earlier_notes: earlier_notes(language, reply),

@@ -4,6 +4,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::cases::{CaseEvent, CaseHistory};
 use bailiwick_api::console::{CaseFile, ObjectionDetail};
 use bailiwick_api::desk::OfRequest;
+use bailiwick_casework::review::history::is_dispute;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::AttributedText;
@@ -21,6 +22,8 @@ pub(in crate::pages) struct Event {
     pub(in crate::pages) note: Option<String>,
     pub(in crate::pages) at: Value,
     pub(in crate::pages) colour: &'static str,
+    /// Whether this is an objection, its taking back, or a vote of the rights panel.
+    pub(in crate::pages) is_dispute: bool,
 }
 
 /// Reads a request's timeline. If the history cannot be read at the moment, the timeline says so
@@ -45,6 +48,7 @@ pub(in crate::pages) async fn timeline(
         note: None,
         at: instant(language, clock::now()),
         colour: "open",
+        is_dispute: false,
     };
     std::iter::once(notice)
         .chain(entries(language, purpose, None, &objections))
@@ -75,7 +79,13 @@ fn entries(
     events
         .chunk_by(is_repeated)
         .rev()
-        .filter_map(|run| describe_event(language, purpose, reason, run.last()?, run.len()))
+        .filter_map(|run| {
+            let event = run.last()?;
+            Some(Event {
+                is_dispute: is_dispute(event, events),
+                ..describe_event(language, purpose, reason, event, run.len())?
+            })
+        })
         .collect()
 }
 
@@ -147,6 +157,7 @@ fn describe_event(
         note,
         at: instant(language, event.at.0),
         colour,
+        is_dispute: false,
     })
 }
 

@@ -63,6 +63,8 @@ mod as_written_tests;
 #[cfg(test)]
 mod entered_tests;
 #[cfg(test)]
+mod referral_tests;
+#[cfg(test)]
 mod register_tests;
 mod targets;
 #[cfg(test)]

@@ -1,19 +1,29 @@
-//! Shows members of the rights panel why reviewers objected to a request. The desk opens the sealed
-//! reasons, and only for them.
+//! Shows members of the rights panel why they are asked, and why reviewers objected to a request.
+//! The desk opens the sealed reasons, and only for them.
 
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
 use bailiwick_api::console::{CaseFile, OrderSheet};
 use bailiwick_api::desk::OfRequest;
-use bailiwick_api::objection::{ObjectionList, OpenedObjection};
+use bailiwick_api::objection::OpenedObjection;
+use bailiwick_api::referral::PanelFile;
 use bailiwick_policy::Order;
 use bailiwick_policy::checklist;
-use bailiwick_types::RequestState;
+use bailiwick_types::{Name, RequestState};
 
 use crate::page_error::PageError;
 use crate::pages::case::Question;
 use crate::visit::Visit;
+use crate::words::referral::referral_sentences;
 use crate::words::{case, cases, codes};
+
+/// What only the rights panel reads about a request, formatted for display.
+#[derive(Default)]
+pub(super) struct ForPanel {
+    /// The reasons for which the panel is asked. There are none once it has decided.
+    pub(super) reasons: Vec<String>,
+    pub(super) objections: Vec<Objection>,
+}
 
 /// A reviewer's objection, formatted for display.
 pub(super) struct Objection {
@@ -26,29 +36,30 @@ pub(super) struct Objection {
     pub(super) doubts: Vec<(String, String)>,
 }
 
-/// Returns the objections to a request, or none if the visitor may not read them. If `file` lacks
+/// Returns what the panel reads, or nothing if the visitor may not read it. If `file` lacks
 /// the order because it was entered elsewhere, adds the copy that came with an objection.
 pub(super) async fn read(
     visit: &Visit,
     request_ref: &OfRequest,
     file: &mut CaseFile,
-) -> Result<Vec<Objection>, PageError> {
+) -> Result<ForPanel, PageError> {
     let request = &file.request;
-    let is_before_panel = request.state == RequestState::Escalated
+    let is_open = request.state == RequestState::Escalated;
+    let is_before_panel = is_open
         || request
             .case
             .as_ref()
             .is_some_and(|case| !case.panel.is_empty());
     if !visit.is_on_panel() || !is_before_panel {
-        return Ok(Vec::new());
+        return Ok(ForPanel::default());
     }
 
     let path = format!("{}/objections", visit.upstream_path(request_ref));
-    let list: ObjectionList = match visit.get(&path).await {
+    let list: PanelFile = match visit.get(&path).await {
         // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
-        Err(PageError::NotFound) => return Ok(Vec::new()),
+        Err(PageError::NotFound) => return Ok(ForPanel::default()),
         Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
-            return Ok(Vec::new());
+            return Ok(ForPanel::default());
         }
         list => list?,
     };
@@ -57,7 +68,15 @@ pub(super) async fn read(
     }
 
     let shown = |opened: &OpenedObjection| objection(visit.language, opened);
-    Ok(list.objections.iter().map(shown).collect())
+    let title = |id: &Name| visit.console.authority(id);
+    Ok(ForPanel {
+        reasons: if is_open {
+            referral_sentences(visit.language, &list.referral.unwrap_or_default(), title)
+        } else {
+            Vec::new()
+        },
+        objections: list.objections.iter().map(shown).collect(),
+    })
 }
 
 fn sheet(order: String) -> Option<OrderSheet> {

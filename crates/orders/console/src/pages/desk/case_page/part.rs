@@ -24,7 +24,7 @@ use crate::pages::case::head::summary;
 use crate::pages::case::{Form, OpenInput};
 use crate::pages::cases::case_number;
 use crate::pages::desk::assignment::assign_steps;
-use crate::pages::desk::objections::{self, Objection};
+use crate::pages::desk::objections::{self, ForPanel, Objection};
 use crate::pages::desk::office::user_notice;
 use crate::pages::desk::panel::{panel_form, signed_answers};
 use crate::pages::desk::rules::{self, RuleObjection};
@@ -44,7 +44,7 @@ pub(super) struct ShownRequest {
     /// The JSON of the findings that were entered with it.
     findings: Option<String>,
     signer: SignerDetail,
-    objections: Vec<Objection>,
+    for_panel: ForPanel,
 }
 
 impl ShownRequest {
@@ -72,7 +72,7 @@ impl ShownRequest {
         });
 
         Ok(Self {
-            objections: objections::read(visit, &request_ref, &mut file).await?,
+            for_panel: objections::read(visit, &request_ref, &mut file).await?,
             arrival: kept.as_ref().map(|kept| kept.arrival),
             findings: kept.and_then(|kept| kept.findings),
             request_ref,
@@ -120,6 +120,8 @@ pub(super) struct PartView {
     pub(super) sections: Vec<Section>,
     /// The jurisdiction and the digits by which reviewers and commands name the request.
     pub(super) request: String,
+    /// Why the rights panel is asked, if the visitor sits on it.
+    pub(super) referral: Vec<String>,
     /// The reviewers' objections, if the visitor sits on the rights panel.
     pub(super) objections: Vec<Objection>,
     /// The decision form, if the visitor can decide for the rights panel.
@@ -227,7 +229,8 @@ impl PartView {
             steps,
             leads_to_order: false,
             waiting,
-            objections: request.objections,
+            referral: request.for_panel.reasons,
+            objections: request.for_panel.objections,
         }
     }
 
