@@ -2,13 +2,13 @@
 //! jurisdiction that may not have it.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary};
-use bailiwick_client::intake::{list_requests, read_request};
+use bailiwick_client::intake::list_requests;
 use bailiwick_client::{Cluster, SendError, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::origin::Origin;
 use bailiwick_policy::{Policy, is_same_reference};
@@ -18,9 +18,6 @@ use tokio::time::timeout;
 
 use crate::losses::READ_TIMEOUT;
 use crate::request_pages::{PAGE, read_pages};
-
-/// How long an entry waits for a jurisdiction that can only add a warning.
-const WARNING_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the requests in `jurisdiction` that have the authority and the file number of `view`,
 /// except `view` itself. Another jurisdiction than its own lists all its requests, and they are
@@ -33,11 +30,20 @@ pub async fn others_of_case(
     jurisdiction: Jurisdiction,
     view: &RequestView,
 ) -> Result<RequestList, SendError> {
+    let mut list = requests_of_case(cluster, jurisdiction, &view.request).await?;
+    list.requests.retain(|summary| summary.id != view.id);
+    Ok(list)
+}
+
+/// Works like [`others_of_case`] for a request that need not have been entered, and leaves none out.
+pub(crate) async fn requests_of_case(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    request: &DisclosureRequest,
+) -> Result<RequestList, SendError> {
     let shard = ShardId::home(jurisdiction);
-    let request = &view.request;
-    let is_other = |summary: &RequestSummary| {
-        summary.id != view.id
-            && summary.authority == request.authority
+    let is_of_case = |summary: &RequestSummary| {
+        summary.authority == request.authority
             && is_same_reference(&summary.reference, &request.reference)
     };
 
@@ -48,7 +54,7 @@ pub async fn others_of_case(
 
         // A vault finds only the latest 16 by their reference.
         if !list.more {
-            list.requests.retain(is_other);
+            list.requests.retain(is_of_case);
             return Ok(list);
         }
     }
@@ -62,7 +68,7 @@ pub async fn others_of_case(
         };
         cluster.send(shard, calls::LIST_REQUESTS, &list).await
     };
-    read_pages(read_page, is_other).await
+    read_pages(read_page, is_of_case).await
 }
 
 /// Returns whether two requests of one case may be for the same order. A court can use one file
@@ -85,41 +91,6 @@ pub fn is_refused_by_panel(view: &RequestView) -> bool {
                     .iter()
                     .any(|vote| matches!(vote.decision, Decision::Refuse(_)))
         })
-}
-
-/// Returns those of `jurisdictions` whose rights panel has refused a request for the order of
-/// `view`. One that does not answer in time is left out, because the gate checks again before any
-/// denial.
-pub(crate) async fn panel_refusals(
-    cluster: &Cluster,
-    view: &RequestView,
-    jurisdictions: Vec<Jurisdiction>,
-) -> Vec<Jurisdiction> {
-    let refusal = |jurisdiction| async move {
-        let list = others_of_case(cluster, jurisdiction, view).await.ok()?;
-        for summary in list.requests {
-            if summary.state == RequestState::Refused {
-                let other = read_request(cluster, jurisdiction, summary.id).await.ok()?;
-                if may_share_order(view, &other) && is_refused_by_panel(&other) {
-                    return Some(jurisdiction);
-                }
-            }
-        }
-
-        None
-    };
-
-    let looks: Vec<_> = jurisdictions
-        .into_iter()
-        .map(|jurisdiction| timeout(WARNING_TIMEOUT, refusal(jurisdiction)))
-        .collect();
-
-    join_all(looks)
-        .await
-        .into_iter()
-        .flatten()
-        .flatten()
-        .collect()
 }
 
 /// Returns the jurisdictions that do not accept `view`'s order.

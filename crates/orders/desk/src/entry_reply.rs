@@ -404,6 +404,12 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
                 "a later address of an account was stored in the meantime: enter the order again";
             Problem::input("order.scope.last_address", "later_address", reason)
         }
+        SubmissionError::PanelRefused(place) => {
+            let reason = format!(
+                "the rights panel has refused this order's request in {place}: no further part is entered until that panel consents to a new request"
+            );
+            Problem::input("order", "panel_refused", &reason)
+        }
         SubmissionError::Seal(error) => {
             Problem::new(status, "certificate", "not_sealed", &error.to_string())
         }

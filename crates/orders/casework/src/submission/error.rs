@@ -4,7 +4,7 @@ use bailiwick_client::CallFailure;
 use bailiwick_client::intake::SealOrderError;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::ToFailure;
-use bailiwick_types::{RejectionCode, RequestId};
+use bailiwick_types::{Jurisdiction, RejectionCode, RequestId};
 
 use super::warning::Warning;
 
@@ -36,6 +36,8 @@ pub enum SubmissionError {
     NeedsTimeOfIssue,
     /// The order asks for the last address, and a later one was stored after the look-up.
     LaterAddress,
+    /// The rights panel of this jurisdiction has refused another part of the order.
+    PanelRefused(Jurisdiction),
     /// The order could not be encrypted to the approvers.
     Seal(SealOrderError),
     /// The vaults refused the request, or did not answer.
@@ -121,6 +123,13 @@ impl From<SubmissionError> for Failure {
                 "nothing was entered",
                 "a later address of an account was stored in the meantime",
                 "enter the order again",
+            ),
+            SubmissionError::PanelRefused(place) => Self::refused(
+                "nothing was entered",
+                format!("the rights panel has refused this order's request in {place}"),
+                format!(
+                    "write the letter of refusal, or enter the order in {place} again and wait for that panel's consent"
+                ),
             ),
             SubmissionError::Seal(SealOrderError::Certificate(error)) => {
                 error.to_failure(not_sealed)

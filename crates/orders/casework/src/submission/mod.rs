@@ -15,6 +15,7 @@ mod attachments;
 mod error;
 mod first_search;
 mod lead;
+mod refused_parts;
 mod repetition;
 mod restore;
 #[cfg(test)]
@@ -47,7 +48,6 @@ use crate::intake_notes::send_note;
 use crate::last_address::{self, FitError, fit_request};
 use crate::letter_case::cover_other_cases;
 use crate::retractions::Retractions;
-use crate::same_case::panel_refusals;
 use attachments::{SealedAttachments, missing_files_warning};
 
 pub use arrival::add_arrival;
@@ -68,6 +68,8 @@ pub struct Options<'a> {
     /// The forum's policy. Without it, a call-back does not count as proof that an unsigned order
     /// is genuine.
     pub forum_policy: Option<&'a Policy>,
+    /// The policies from which the order's lead is chosen.
+    pub policies: &'a [&'a Policy],
     /// The contents of the files that came with the order, in the sequence in which its document
     /// lists them.
     pub files: &'a [Vec<u8>],
@@ -247,6 +249,12 @@ pub fn submit<'a>(
                 .is_some(),
         };
 
+        if !was_entered_before && let Some(ticket) = &entered.ticket {
+            let places = keys.keys().copied().collect();
+            refused_parts::check(cluster, &entered.request, ticket, options.policies, places)
+                .await?;
+        }
+
         if let Some(check) = &options.namesake_check {
             check_marks(cluster, &answering(&check.keys), &entered, check.case)
                 .await
@@ -308,13 +316,6 @@ pub fn submit<'a>(
         warnings.extend(
             restore::restore_warning(cluster, options.trust, &view, &entered.document).await,
         );
-
-        if view.case.is_some() {
-            let mut others: Vec<Jurisdiction> = keys.keys().copied().collect();
-            others.retain(|other| *other != jurisdiction);
-            let refused = panel_refusals(cluster, &view, others).await;
-            warnings.extend(refused.into_iter().map(Warning::PanelRefused));
-        }
 
         let closed = match intake.recall_earlier(&view.request).await {
             Ok(()) => withdraw_unsigned(&intake, jurisdiction, &before.unsigned)

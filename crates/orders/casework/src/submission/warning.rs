@@ -44,12 +44,6 @@ pub enum Warning {
          order, ask the authority for its time of issue"
     )]
     NeedsTimeOfIssue,
-    /// The rights panel of this jurisdiction has refused another part of the order.
-    #[error(
-        "the rights panel has refused this order's request in {0}. The new request's reviewers do not know that: \
-         withdraw it, unless the refusal does not concern it"
-    )]
-    PanelRefused(Jurisdiction),
     /// The vaults did not learn which pseudonyms belong to one user.
     #[error(
         "the vaults did not get the request's aliases ({0}), so the quarterly report may count a user twice"
@@ -88,7 +82,6 @@ impl Warning {
             Self::DoubtfulAccounts(_) => "doubtful_accounts",
             Self::BeforeRestore(_) => "before_restore",
             Self::NeedsTimeOfIssue => "needs_time_of_issue",
-            Self::PanelRefused(_) => "panel_refused",
             Self::AliasesMissing(_) => "aliases_missing",
             Self::NeedsCurrentRecipient => "needs_current_recipient",
             Self::CoverNote(_) => "cover_note_missing",

@@ -79,6 +79,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("request-recipient" | "request-not-recipient" | "not_for_searches", _) => {
             CODE_REQUEST_RECIPIENT
         }
+        ("panel_refused", _) => crate::texts::desk::PANEL_REFUSED_PART,
         ("second_minute", _) => CODE_SECOND_MINUTE,
         ("needs_time_of_issue", _) => CODE_NEEDS_TIME_OF_ISSUE,
         ("later_address", _) => CODE_LATER_ADDRESS,

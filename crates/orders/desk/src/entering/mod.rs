@@ -424,6 +424,7 @@ impl Desk {
             pseudonyms: &self.custody(parameters.jurisdiction)?.pseudonyms,
             all_pseudonyms: &self.pseudonym_keys(),
             forum_policy: self.forum_policy(own.request.forum, Some(own.request.jurisdiction)),
+            policies: &policies,
             files: &files,
             received_at: arrived_at,
             duplicates: Duplicates::from_again(is_again),
@@ -437,7 +438,7 @@ impl Desk {
         let scope = own.request.scope.clone();
         let accounts = own.document.accounts.clone();
         let order = own.ticket.as_ref().map(|ticket| ticket.order);
-        let submitted = submit(&self.cluster, own.with_reach(policies), options).await;
+        let submitted = submit(&self.cluster, own.with_reach(policies.clone()), options).await;
         let submission = submitted.map_err(submission_problem)?;
 
         Ok(SentRequest {

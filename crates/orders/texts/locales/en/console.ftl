@@ -1181,7 +1181,7 @@ desk-leads = { $jurisdiction } leads this order, so it is entered there with or 
 # Values: $jurisdiction
 desk-lead-missing = { $jurisdiction } leads this order. Until you enter it there, the authority cannot be told that no data are held.
 
-desk-panel-refused-part = A rights panel has refused another part of this order, and the reviewers of this request do not know that. Withdraw this request, unless the refusal does not concern it.
+desk-panel-refused-part = A rights panel has refused another part of this order, so this part was not entered. Send the refusal. If the authority answers the panel's doubts, enter the refused part again, and then this one once that panel has consented.
 desk-recipient = Who receives the records
 desk-recipient-hint = Only this recipient's key opens them.
 

@@ -59,11 +59,14 @@ pub(crate) async fn submit_request(
         .transpose()?;
 
     let own_keys = own_keys(profile);
+    let known = policies_for(profile, entered.request.forum);
+    let known: Vec<_> = known.iter().collect();
     let options = Options {
         trust: &profile.trust_file()?,
         pseudonyms: &pseudonym_key(profile, entered.request.jurisdiction)?,
         all_pseudonyms: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
         forum_policy: forum_policy.as_ref(),
+        policies: &known,
         files: &files,
         received_at: None,
         duplicates,
@@ -72,8 +75,7 @@ pub(crate) async fn submit_request(
 
     let purpose = entered.request.purpose;
     let ordered = entered.ordered.clone();
-    let known = policies_for(profile, entered.request.forum);
-    let entered = adapt_lead(&caller.cluster, entered, known.iter().collect())
+    let entered = adapt_lead(&caller.cluster, entered, known.clone())
         .await
         .or_fail("nothing was entered")?;
     let submission = submit(

@@ -412,13 +412,6 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
         result.is_problem = true;
     }
 
-    if has("panel_refused") {
-        result
-            .lines
-            .insert(0, visit.say(desk::PANEL_REFUSED_PART).to_owned());
-        result.is_problem = true;
-    }
-
     if has("before_restore") {
         let text = if has("answered_before") {
             desk::ANSWERED_BEFORE

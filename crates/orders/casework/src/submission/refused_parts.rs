@@ -1,0 +1,210 @@
+//! Stops the further parts of an order once a rights panel has refused one of its parts.
+//!
+//! # Security
+//! The order's lead is always entered, because it must not learn of other parts. So is a request in
+//! the jurisdiction of a refusal, because that is how its panel can relent.
+
+use std::time::Duration;
+
+use bailiwick_client::Cluster;
+use bailiwick_client::intake::read_request;
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::ticket::OrderTicket;
+use bailiwick_policy::Policy;
+use bailiwick_policy::lead::Leads;
+use bailiwick_types::{Jurisdiction, RequestState, Timestamp};
+use futures::future::{BoxFuture, join_all};
+use tokio::time::timeout;
+
+use super::SubmissionError;
+use crate::same_case::{is_refused_by_panel, requests_of_case};
+
+/// How long an entry waits for a jurisdiction. One that is down must not stop all the others.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// Checks that no rights panel in `jurisdictions` stands against entering `request`.
+pub(super) fn check<'a>(
+    cluster: &'a Cluster,
+    request: &'a DisclosureRequest,
+    ticket: &'a OrderTicket,
+    policies: &'a [&'a Policy],
+    jurisdictions: Vec<Jurisdiction>,
+) -> BoxFuture<'a, Result<(), SubmissionError>> {
+    Box::pin(async move {
+        let here = request.jurisdiction;
+        let topology = cluster.describe().await.map_err(SubmissionError::Lookup)?;
+        let leads = Leads::new(policies.iter().copied(), topology.jurisdictions());
+        if leads.of_request(request, Some(ticket)) == Some(here) {
+            return Ok(());
+        }
+
+        let looks: Vec<_> = jurisdictions
+            .iter()
+            .map(|place| timeout(PATIENCE, read_parts(cluster, *place, request)))
+            .collect();
+        let parts: Vec<RequestView> = join_all(looks)
+            .await
+            .into_iter()
+            .flat_map(|parts| parts.ok().flatten().unwrap_or_default())
+            .collect();
+
+        match opposed_by(here, ticket, &parts, bailiwick_client::now()) {
+            Some(place) => Err(SubmissionError::PanelRefused(place)),
+            None => Ok(()),
+        }
+    })
+}
+
+/// Reads the requests of the same case in a jurisdiction, if any of them was refused.
+async fn read_parts(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    request: &DisclosureRequest,
+) -> Option<Vec<RequestView>> {
+    let list = requests_of_case(cluster, jurisdiction, request)
+        .await
+        .ok()?;
+    let mut parts = Vec::new();
+    if list
+        .requests
+        .iter()
+        .any(|it| it.state == RequestState::Refused)
+    {
+        for summary in list.requests {
+            parts.push(read_request(cluster, jurisdiction, summary.id).await.ok()?);
+        }
+    }
+    Some(parts)
+}
+
+/// Returns a jurisdiction whose panel has refused a part of the order with this ticket, and has not
+/// consented to a later request for it. A refusal `here` goes back to its own panel instead.
+fn opposed_by(
+    here: Jurisdiction,
+    ticket: &OrderTicket,
+    parts: &[RequestView],
+    now: Timestamp,
+) -> Option<Jurisdiction> {
+    // Only a signed order has the same digest everywhere. An expired request for an unsigned one may
+    // belong to an older order with the same file number.
+    let signed = |ticket: &OrderTicket| ticket.signature.as_ref().map(|_| ticket.order);
+    let is_of_order = |view: &&RequestView| {
+        view.case
+            .iter()
+            .any(|case| signed(&case.ticket) == signed(ticket))
+            && (ticket.signature.is_some() || now < view.request.not_after)
+    };
+    let has_relented = |refused: &RequestView| {
+        parts.iter().filter(is_of_order).any(|later| {
+            later.request.jurisdiction == refused.request.jurisdiction
+                && later.logged_at > refused.logged_at
+                && later
+                    .case
+                    .iter()
+                    .any(|case| !case.panel.is_empty() && !case.has_panel())
+        })
+    };
+
+    let opposed: Vec<Jurisdiction> = parts
+        .iter()
+        .filter(is_of_order)
+        .filter(|view| is_refused_by_panel(view) && !has_relented(view))
+        .map(|view| view.request.jurisdiction)
+        .collect();
+    opposed
+        .first()
+        .copied()
+        .filter(|_| !opposed.contains(&here))
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::approval::{Decision, DecisionSignature, RefusalCode};
+    use bailiwick_envelope::assessment::CaseTerms;
+    use bailiwick_envelope::case::{Awaited, CaseView};
+    use bailiwick_envelope::panel::PanelDecision;
+    use bailiwick_envelope::ticket::TicketPriority;
+    use bailiwick_envelope::{IdentityKey, SigningKey};
+    use bailiwick_testkit::parties::name;
+    use bailiwick_testkit::requests::{in_review, request};
+    use bailiwick_types::{Digest, Slot};
+
+    use super::*;
+
+    const REFUSE: Decision = Decision::Refuse(RefusalCode::PressOrExpression);
+
+    fn ticket(order: u8) -> OrderTicket {
+        let unsigned = OrderTicket {
+            forum: "DE".parse().expect("a state"),
+            instrument: name("order"),
+            authority: name("court"),
+            officer: name("officer"),
+            order: Digest([order; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
+        };
+        unsigned.sign(&SigningKey::from_bytes(&[1; 32]), Timestamp(0))
+    }
+
+    /// Builds a part that was entered at `at`, and on which two members of the panel agree.
+    fn part(place: &str, at: u64, decision: Decision) -> RequestView {
+        let mut view = in_review(request(place), Awaited::Recipient);
+        let vote = |seat| PanelDecision {
+            request: view.id,
+            selection: view.selection.id(),
+            seat: Slot::new(seat).expect("a seat"),
+            decision,
+            checklist: Digest([0; 32]),
+            at: Timestamp(at),
+            key: IdentityKey([0; 32]),
+            signature: DecisionSignature::MISSING,
+        };
+        let panel = vec![vote(1), vote(2)];
+        view.case = Some(CaseView {
+            ticket: ticket(1),
+            terms: Some(CaseTerms {
+                panel: 2,
+                ..CaseTerms::default()
+            }),
+            assessments: Vec::new(),
+            statements: Vec::new(),
+            panel,
+            decide_by: None,
+        });
+
+        view.logged_at = Timestamp(at);
+        if decision == REFUSE {
+            view.state = RequestState::Refused;
+        }
+        view
+    }
+
+    fn opposed(here: &str, order: u8, parts: &[RequestView]) -> Option<String> {
+        let here = here.parse().expect("a state");
+        opposed_by(here, &ticket(order), parts, Timestamp(9)).map(|place| place.to_string())
+    }
+
+    #[test]
+    fn a_refusal_stops_other_parts_until_the_same_panel_relents() {
+        let france = Some("FR".to_owned());
+        let refused = part("FR", 2, REFUSE);
+        let mut parts = vec![part("FR", 1, Decision::Approve), refused];
+        assert_eq!(opposed("NL", 1, &parts), france);
+        assert_eq!(opposed("NL", 2, &parts), None, "another order");
+        assert_eq!(opposed("FR", 1, &parts), None, "the same panel");
+
+        parts.push(part("DE", 3, Decision::Approve));
+        assert_eq!(opposed("NL", 1, &parts), france, "another panel");
+        parts.push(part("FR", 3, Decision::Approve));
+        assert_eq!(opposed("NL", 1, &parts), None);
+    }
+
+    #[test]
+    fn two_panels_that_have_refused_can_both_be_asked_again() {
+        let parts = [part("FR", 1, REFUSE), part("NL", 1, REFUSE)];
+        assert_eq!(opposed("FR", 1, &parts), None);
+        assert_eq!(opposed("NL", 1, &parts), None);
+        assert!(opposed("BE", 1, &parts).is_some());
+    }
+}
