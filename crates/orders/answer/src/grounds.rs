@@ -48,6 +48,9 @@ pub struct Grounds {
     pub searched_at: Option<Timestamp>,
     /// The numbers of the rules under which approvers refused the order.
     pub rules: BTreeSet<u8>,
+    /// The codes with which reviewers and members of the rights panel refused, if they ended the
+    /// request. The refusal gives all of them.
+    pub voted: BTreeSet<RefusalCode>,
     /// The limits of those rules.
     pub limits: Limits,
     /// Whether the order is known to ask for no more than subscriber data or a user's identity.
@@ -75,6 +78,27 @@ impl Grounds {
         }
     }
 
+    /// Returns the codes that a refusal with `code` gives, the final ones first.
+    pub(crate) fn codes(&self, code: RefusalCode) -> Vec<RefusalCode> {
+        let mut codes: Vec<RefusalCode> = self.voted.iter().copied().collect();
+        if codes.is_empty() {
+            codes.push(code);
+        }
+        codes.sort_by_key(|code| !is_final(*code));
+        codes
+    }
+
+    /// Returns the usual remedy for a code. A person who asks for more information has judged the
+    /// order's text, and the remedy then says what that lacks.
+    fn general_remedy(&self, code: RefusalCode) -> Text {
+        let is_voted = self.voted.contains(&code);
+        match code {
+            RefusalCode::InsufficientInformation if is_voted => text::MISSING_FACTS,
+            RefusalCode::Incomplete if is_voted => text::MISSING_FORMALITIES,
+            _ => reason(code).1,
+        }
+    }
+
     fn failed_rules(&self, code: RefusalCode) -> impl Iterator<Item = FailedRule> {
         self.rules
             .iter()
@@ -96,8 +120,14 @@ impl Grounds {
         self.is_general(code) && !(code == RefusalCode::OffenceNotCovered && self.is_for_identity)
     }
 
-    /// Returns the reason for a refusal, with each failed rule and its limit.
+    /// Returns the reasons for a refusal, with each failed rule and its limit.
     pub(crate) fn reasons(&self, code: RefusalCode, language: Language) -> String {
+        let reason = |code| self.reason_for(code, language);
+        let reasons: Vec<String> = self.codes(code).into_iter().map(reason).collect();
+        reasons.join(" ")
+    }
+
+    fn reason_for(&self, code: RefusalCode, language: Language) -> String {
         let say = |texts: Text| language.of(texts).to_owned();
         if code == RefusalCode::Expired && self.is_unfinished {
             return say(text::UNFINISHED);
@@ -145,10 +175,12 @@ impl Grounds {
     /// Invites the authority to object, if the refusal rests on an assessment and has no remedy.
     /// Otherwise the text is empty.
     pub(crate) fn recourse(&self, code: RefusalCode, language: Language) -> &'static str {
-        let is_fact = matches!(
-            code,
-            RefusalCode::DataNotHeld | RefusalCode::DeFactoImpossibility
-        );
+        let is_fact = self.codes(code).iter().all(|code| {
+            matches!(
+                code,
+                RefusalCode::DataNotHeld | RefusalCode::DeFactoImpossibility
+            )
+        });
         if is_fact || !self.remedy(code, language).is_empty() {
             ""
         } else {
@@ -158,7 +190,16 @@ impl Grounds {
 
     /// Says how the authority can correct its order. The text is empty if no correction would help.
     pub(crate) fn remedy(&self, code: RefusalCode, language: Language) -> String {
-        let general = reason(code).1;
+        let remedy = |code| self.remedy_for(code, language);
+        let remedies: Vec<String> = self.codes(code).into_iter().map(remedy).collect();
+        if remedies.iter().any(String::is_empty) {
+            return String::new();
+        }
+        remedies.join(" ")
+    }
+
+    fn remedy_for(&self, code: RefusalCode, language: Language) -> String {
+        let general = self.general_remedy(code);
         let mut remedies: Vec<&str> = self
             .failed_rules(code)
             .map(|failed| match failed.rule {
@@ -179,7 +220,16 @@ impl Grounds {
     pub(crate) fn legal_basis(&self, code: RefusalCode, language: Language) -> String {
         let label = language.of(text::LEGAL_BASIS);
         let basis = match self.certificate {
-            Some(certificate) => european_basis(certificate, code, self.is_listed(code), language),
+            Some(certificate) => {
+                let mut bases = Vec::new();
+                for code in self.codes(code) {
+                    let basis = european_basis(certificate, code, self.is_listed(code), language);
+                    if !bases.contains(&basis) {
+                        bases.push(basis);
+                    }
+                }
+                bases.join(" ")
+            }
             None => self.national_basis(language),
         };
         format!("{label} {basis}")
@@ -200,6 +250,11 @@ impl Grounds {
         let cited = translate_citation(cited, language);
         format!("{duty} {examined} {}.", cited.trim_end_matches('.'))
     }
+}
+
+/// Returns whether no correction of the order can overcome a refusal with this code.
+fn is_final(code: RefusalCode) -> bool {
+    Language::English.of(reason(code).1).is_empty()
 }
 
 /// The type of European order that a form responds to.

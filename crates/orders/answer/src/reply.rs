@@ -105,6 +105,21 @@ pub fn is_unsearchable(view: &RequestView) -> bool {
         && is_by_vaults
 }
 
+/// Returns the codes with which reviewers and members of the rights panel have refused a request,
+/// if they ended it. A refused request may have records, so none of the codes denies them.
+pub fn voted_codes(view: &RequestView) -> BTreeSet<RefusalCode> {
+    let mut codes: BTreeSet<RefusalCode> = decisions(view)
+        .filter_map(|decision| match decision {
+            Decision::Refuse(code) => Some(code),
+            Decision::Approve => None,
+        })
+        .collect();
+    let is_by_people = view.state == RequestState::Refused
+        && view.refusal.is_some_and(|code| codes.contains(&code));
+    codes.retain(|code| is_by_people && *code != RefusalCode::DataNotHeld);
+    codes
+}
+
 /// Iterates over the decisions of a request's reviewers and of its rights panel.
 fn decisions(view: &RequestView) -> impl Iterator<Item = Decision> {
     let reviews = view.decisions.iter().map(|it| it.statement.decision);

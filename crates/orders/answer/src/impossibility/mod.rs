@@ -107,14 +107,18 @@ impl Impossibility {
     fn reasons(&self, lines: Lines) -> Vec<String> {
         let Lines(language) = lines;
         let [listed, explained] = wording::POINTS.map(|text| lines.say(text));
-        let has_box = self.grounds.is_listed(self.code);
-        let boxes =
-            wording::REASONS.map(|(codes, text)| (has_box && codes.contains(&self.code), text));
+        let given = self.grounds.codes(self.code);
+        let fits = |codes: &[RefusalCode], code: &RefusalCode| {
+            self.grounds.is_listed(*code) && codes.contains(code)
+        };
+        let boxes = wording::REASONS
+            .map(|(codes, text)| (given.iter().any(|code| fits(codes, code)), text));
         let mut section = vec![listed];
         section.extend(boxes.map(|(is_ticked, text)| lines.checkbox(is_ticked, text)));
         section.extend([String::new(), explained]);
 
-        if boxes.iter().all(|(is_ticked, _)| !is_ticked) {
+        let has_box = |code| wording::REASONS.iter().any(|(codes, _)| fits(codes, code));
+        if !given.iter().all(has_box) {
             section.push(lines.checkbox(true, wording::OTHER_REASON));
         }
 
@@ -141,7 +145,8 @@ impl Impossibility {
 
     /// Writes Section E, with blanks if there is a conflict of laws.
     fn conflict_section(&self, lines: Lines) -> Vec<String> {
-        let value = if self.code == RefusalCode::ConflictOfLaw {
+        let codes = self.grounds.codes(self.code);
+        let value = if codes.contains(&RefusalCode::ConflictOfLaw) {
             BLANK.to_owned()
         } else {
             lines.say(wording::NOT_APPLICABLE)

@@ -40,7 +40,8 @@ impl Outcome {
 /// Returns the paragraphs that explain a refusal. They never say that records do not exist, because
 /// a refused request may have some, whichever code its reviewers chose.
 pub fn refusal_reasons(grounds: &Grounds, code: RefusalCode, language: Language) -> Vec<String> {
-    let reasons = (code != RefusalCode::DataNotHeld).then(|| grounds.reasons(code, language));
+    let has_reason = grounds.codes(code) != [RefusalCode::DataNotHeld];
+    let reasons = has_reason.then(|| grounds.reasons(code, language));
     let paragraphs = [
         reasons.unwrap_or_default(),
         grounds.remedy(code, language),

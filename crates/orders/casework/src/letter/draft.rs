@@ -6,7 +6,7 @@ use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED, RETRACTIONS_UNCHECKED, UNDONE_LATE};
 use bailiwick_answer::order::Outcome;
-use bailiwick_answer::reply::is_unsearchable;
+use bailiwick_answer::reply::{is_unsearchable, voted_codes};
 use bailiwick_answer::spelling::OddSpelling;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
@@ -230,7 +230,13 @@ impl<'a> Draft<'a> {
         let is_part =
             self.view.is_some_and(was_answered) || coverage.is_part(clearance.denies_records);
         let is_cut = !is_part && (1..coverage.targets.len()).contains(&targets.len());
+        let has_own_reply = |view: &&RequestView| {
+            Reply::about(view, self.language).as_ref() == Some(&self.reply)
+                || (view.refusal == Some(self.reply.code) && self.reply.questions.is_empty())
+        };
+        let voted = self.view.filter(has_own_reply).map(voted_codes);
         Writer {
+            voted: voted.unwrap_or_default(),
             heading: self.heading,
             language: self.language,
             reply: self.reply,
@@ -327,11 +333,99 @@ impl Content<'_> {
 #[cfg(test)]
 mod tests {
     #![allow(deprecated, reason = "these tests check the writers behind the gate")]
+    use bailiwick_envelope::SigningKey;
+    use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
     use bailiwick_testkit::views::view_about;
-    use bailiwick_types::{SubjectPseudonym, Timestamp};
+    use bailiwick_types::{Digest, Role, Slot, SubjectPseudonym, Timestamp};
 
     use super::*;
     use crate::holds::confirmation::preserved_until;
+
+    fn heading() -> Heading {
+        Heading {
+            sender: Vec::new(),
+            signatory: Vec::new(),
+            authority: "Amtsgericht".to_owned(),
+            reference: "2026/4711".to_owned(),
+            case: "01010101".to_owned(),
+            received_at: Timestamp(0),
+            written_at: Timestamp(0),
+        }
+    }
+
+    /// Returns the letter and the form about a request that reviewers refused with these codes.
+    fn refused_with(codes: &[RefusalCode]) -> [String; 2] {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.state = RequestState::Refused;
+        view.refusal = codes.last().copied();
+        for (slot, code) in (1..).zip(codes) {
+            let statement = ApprovalStatement {
+                request: view.id,
+                selection: view.selection.id(),
+                role: Role::Workflow,
+                slot: Slot::new(slot).expect("a slot"),
+                rosters: Vec::new(),
+                decision: Decision::Refuse(*code),
+                checklist: Digest([0; 32]),
+                decided_at: Timestamp(0),
+            };
+            let key = SigningKey::from_bytes(&[slot; 32]);
+            view.decisions.push(Approval::sign(statement, &key));
+        }
+
+        let language = Language::English;
+        let (order, coverage) = (OrderSaid::default(), Coverage::default());
+        let draft = || Draft {
+            heading: heading(),
+            language,
+            reply: Reply::about(&view, language).expect("a refusal"),
+            order: &order,
+            view: Some(&view),
+            coverage: &coverage,
+            gaps: &[],
+            policies: &[],
+        };
+        let form = draft().form(Certificate::Production, None, false);
+        [draft().letter().text, form.text]
+    }
+
+    #[test]
+    fn a_refusal_gives_every_code_and_a_final_one_invites_no_new_order() {
+        let codes = [
+            RefusalCode::PressOrExpression,
+            RefusalCode::InsufficientInformation,
+        ];
+        let texts = refused_with(&codes);
+        assert_eq!(texts, refused_with(&[codes[1], codes[0]]));
+
+        let reasons = "The order appears to affect the freedom of the press or of expression. The \
+                       information in the order is not sufficient for us to carry it out.";
+        for text in &texts {
+            assert!(text.contains(reasons), "{text}");
+            assert!(!text.contains("Please describe"), "{text}");
+        }
+
+        let ticks = |form: &str| form.matches("[x]").count();
+        assert_eq!(ticks(&texts[1]), ticks(&refused_with(&codes[..1])[1]) + 1);
+    }
+
+    #[test]
+    fn a_request_for_more_information_says_what_the_order_lacks() {
+        let facts = (
+            RefusalCode::InsufficientInformation,
+            "describe the alleged conduct",
+        );
+        let formalities = (RefusalCode::Incomplete, "state the legal basis");
+        for asked in [&[facts][..], &[formalities], &[facts, formalities]] {
+            let codes: Vec<RefusalCode> = asked.iter().map(|(code, _)| *code).collect();
+            for text in refused_with(&codes) {
+                for item in [facts, formalities] {
+                    assert_eq!(text.contains(item.1), asked.contains(&item), "{text}");
+                }
+                assert!(!text.contains("find the data") && !text.contains("their account"));
+            }
+        }
+    }
 
     #[test]
     fn a_refusal_has_the_clerks_sentences_and_its_form_says_until_when_a_hold_lasts() {
@@ -342,15 +436,7 @@ mod tests {
         let language = Language::English;
         let (order, coverage) = (OrderSaid::default(), Coverage::default());
         let draft = || Draft {
-            heading: Heading {
-                sender: Vec::new(),
-                signatory: Vec::new(),
-                authority: "Amtsgericht".to_owned(),
-                reference: "2026/4711".to_owned(),
-                case: "01010101".to_owned(),
-                received_at: Timestamp(0),
-                written_at: Timestamp(0),
-            },
+            heading: heading(),
             language,
             reply: Reply::about(&view, language).expect("a refusal"),
             order: &order,

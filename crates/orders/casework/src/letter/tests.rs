@@ -365,7 +365,7 @@ fn a_search_without_records_does_not_say_that_there_are_none() {
     let options = LetterRequest::default();
     let letter = write(&profile(), &options, &order(), Some(&search)).unwrap();
     assert!(
-        letter.contains("reichen nicht aus, um die Daten zu finden"),
+        letter.contains("reichen nicht aus, um sie auszuführen"),
         "{letter}"
     );
 }

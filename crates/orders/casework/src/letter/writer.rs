@@ -6,6 +6,8 @@
 //! its checks.
 #![allow(deprecated, reason = "the gate writes its letters here")]
 
+use std::collections::BTreeSet;
+
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::impossibility::{Certificate, Impossibility};
@@ -75,6 +77,8 @@ pub(super) struct Writer<'a> {
     pub(super) order: &'a OrderSaid,
     pub(super) policies: &'a [&'a Policy],
     pub(super) facts: Option<RequestFacts<'a>>,
+    /// The codes of the people who refused the request, unless a clerk has given another reason.
+    pub(super) voted: BTreeSet<RefusalCode>,
     /// The default says nothing about the records.
     pub(super) clearance: Clearance<'a>,
     /// Whether the reply must not speak of the whole order.
@@ -164,6 +168,7 @@ impl Writer<'_> {
             custody: None,
             searched_at: self.clearance.searched_at,
             rules: rules.collect(),
+            voted: self.voted.clone(),
             limits: applied
                 .as_ref()
                 .map(|(applied, request)| applied.limits(request, case))

@@ -275,7 +275,7 @@ impl RequestStatus {
 
         Self {
             state: label(reader, detail),
-            reason: refusal.map(|reason| cases::refusal_reason(language, reason)),
+            reason: refusal.map(|reason| cases::refusal_reason(language, &reason)),
             is_emergency: standing.is_emergency,
             has_failed: standing.is_missed(reader.now) || is_failure(shown_state(detail)),
             due: standing

@@ -1,6 +1,8 @@
 //! The translated plain-language descriptions of the policy rules and of their outcomes. The
 //! reasons why a rule fails are in [`super::reasons`], and its limits in [`super::limits`].
 
+use std::collections::BTreeSet;
+
 use bailiwick_answer::Language;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_envelope::approval::RefusalCode;
@@ -54,8 +56,9 @@ fn demand_text(rule: RuleId) -> Text {
 }
 
 /// Says in a few words why a request was refused. If approvers refused it, this is the failure of
-/// the rule that they cite, because several rules share a code.
-pub(crate) fn refusal_of_request(language: Language, request: &RequestDetail) -> Option<&str> {
+/// the rule that they cite, because several rules share a code. If people did, it has
+/// the code of each.
+pub(crate) fn refusal_of_request(language: Language, request: &RequestDetail) -> Option<String> {
     let code = request.refusal.as_deref()?;
     let rule = request
         .case
@@ -64,7 +67,19 @@ pub(crate) fn refusal_of_request(language: Language, request: &RequestDetail) ->
         .filter(|said| said.code.as_deref() == Some(code))
         .filter_map(|said| said.rule.as_deref())
         .min();
-    Some(refusal(language, rule, code))
+    let reviews = request.decisions.iter().map(|said| &said.decision);
+    let votes = request.case.iter().flat_map(|case| &case.panel);
+    let voted: BTreeSet<RefusalCode> = reviews
+        .chain(votes.map(|vote| &vote.decision))
+        .filter_map(|word| RefusalCode::from_word(word))
+        .collect();
+    if rule.is_some() || !voted.iter().any(|voted| voted.as_str() == code) {
+        return Some(refusal(language, rule, code).to_owned());
+    }
+
+    let describe = |code| codes::refusal_of(language, code);
+    let reasons: Vec<&str> = voted.into_iter().map(describe).collect();
+    Some(reasons.join("; "))
 }
 
 /// Says in a few words why a rule refuses with `code`.

@@ -268,6 +268,8 @@ failed_rule-r22 = Bei uns ist nicht vermerkt, dass Ihre Notfallanordnung fristge
 ## provisions the refusal rests.
 
 grounds-object = Wenn Sie diese Einschätzung nicht teilen, nennen Sie uns bitte schriftlich Ihre Gründe und geben Sie dabei unser Zeichen an.
+grounds-missing-facts = Bitte schildern Sie die vorgeworfene Tat, den Bezug jeder Person zu ihr und den Grund, aus dem Sie diese Daten benötigen.
+grounds-missing-formalities = Bitte nennen Sie die Rechtsgrundlage, die Straftat und ihre Höchststrafe, und senden Sie die Anordnung mit Datum und Unterschrift erneut.
 grounds-subscriber-data = Möglicherweise kommt eine Anordnung in Betracht, die auf Teilnehmerdaten beschränkt ist.
 grounds-unfinished = Wir konnten nicht alle erforderlichen Angaben und Bestätigungen fristgerecht einholen.
 grounds-regulation = Verordnung (EU)
@@ -501,7 +503,7 @@ reasons-incomplete = Der Anordnung fehlen Angaben, die sie enthalten muss.
 reasons-incomplete-remedy = Bitte ergänzen Sie sie und senden Sie sie erneut.
 reasons-manifest-errors = Die Anordnung enthält einen offensichtlichen Fehler.
 reasons-manifest-errors-remedy = Bitte berichtigen Sie sie und senden Sie sie erneut.
-reasons-insufficient-information = Die Angaben in der Anordnung reichen nicht aus, um die Daten zu finden.
+reasons-insufficient-information = Die Angaben in der Anordnung reichen nicht aus, um sie auszuführen.
 reasons-insufficient-information-remedy = Bitte bezeichnen Sie jede Person so genau wie möglich, am besten durch ihr Konto. Zu einer IP-Adresse benötigen wir die genaue Uhrzeit mit Zeitzone und den Quellport.
 reasons-service-not-covered = Die Anordnung betrifft einen Dienst oder Daten, für die ihre Rechtsgrundlage nicht gilt.
 reasons-service-not-covered-remedy = {""}

@@ -341,6 +341,10 @@ failed_rule-r22 = We have no record that your emergency order was validated with
 # would help.
 grounds-object = If you disagree with this assessment, please send us your reasons in writing, quoting our reference.
 
+# The remedies for the two codes with which a person asks for more information.
+grounds-missing-facts = Please describe the alleged conduct, how each person is connected with it, and why you need these data.
+grounds-missing-formalities = Please state the legal basis, the offence and its maximum sentence, and send the order again with its date and signature.
+
 # The remedy for an offence that is serious enough only for subscriber data.
 grounds-subscriber-data = An order limited to subscriber data may be possible.
 
@@ -733,7 +737,7 @@ reasons-incomplete = The order lacks information that it must contain.
 reasons-incomplete-remedy = Please complete it and send it again.
 reasons-manifest-errors = The order contains a manifest error.
 reasons-manifest-errors-remedy = Please correct it and send it again.
-reasons-insufficient-information = The information in the order is not sufficient for us to find the data.
+reasons-insufficient-information = The information in the order is not sufficient for us to carry it out.
 reasons-insufficient-information-remedy = Please identify each person as precisely as you can, if possible by their account. For an IP address we need the exact time with its time zone, and the source port.
 reasons-service-not-covered = The order concerns a service or data to which its legal basis does not apply.
 reasons-service-not-covered-remedy = {""}

@@ -416,13 +416,15 @@ case-approve = Approve
 case-refuse = Refuse
 case-reason = Reason for refusal
 case-choose = Choose a reason
+case-missing-facts = More information is needed: the conduct, the person's part in it, or why the data are needed
+case-missing-formalities = More information is needed: the legal basis, the offence, the date or the signature
 case-choose-error = A refusal needs a reason.
 case-refusal-final = A refusal that ends the case cannot be taken back.
 case-refusal-to-panel = A refusal goes to the rights panel first. One that ends the case cannot be taken back.
 
 # The hint that a reviewer can have an order corrected or narrowed by choosing one of the first
 # refusal reasons.
-case-correction = If the order must be corrected or asks for too much, choose one of the first two reasons. Whoever entered the request can then enter a corrected or smaller one, and everybody decides again.
+case-correction = If the order must be corrected or asks for too much, choose one of the first three reasons. Whoever entered the request can then enter a corrected or smaller one, and everybody decides again.
 
 # The text that precedes the time from which an approval counts.
 case-counts-from = Your approval counts from

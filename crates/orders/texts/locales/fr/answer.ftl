@@ -272,6 +272,8 @@ failed_rule-r22 = Nous n'avons pas enregistré de validation de votre injonction
 ## provisions the refusal rests.
 
 grounds-object = Si vous contestez cette appréciation, veuillez nous en indiquer les raisons par écrit, en rappelant notre référence.
+grounds-missing-facts = Veuillez décrire les faits reprochés, le lien de chaque personne avec ces faits, et la raison pour laquelle ces données vous sont nécessaires.
+grounds-missing-formalities = Veuillez indiquer la base juridique, l'infraction et la peine maximale encourue, et nous adresser à nouveau l'injonction, datée et signée.
 grounds-subscriber-data = Une injonction limitée aux données relatives aux abonnés peut être possible.
 grounds-unfinished = Nous n'avons pas pu obtenir, dans le délai imparti, toutes les informations et confirmations nécessaires.
 grounds-regulation = règlement (UE)
@@ -505,7 +507,7 @@ reasons-incomplete = L'injonction ne contient pas toutes les mentions obligatoir
 reasons-incomplete-remedy = Veuillez la compléter et nous l'adresser à nouveau.
 reasons-manifest-errors = L'injonction contient une erreur manifeste.
 reasons-manifest-errors-remedy = Veuillez la corriger et nous l'adresser à nouveau.
-reasons-insufficient-information = Les informations figurant dans l'injonction ne nous permettent pas de trouver les données.
+reasons-insufficient-information = Les informations figurant dans l'injonction ne nous permettent pas de l'exécuter.
 reasons-insufficient-information-remedy = Veuillez désigner chaque personne aussi précisément que possible, de préférence par son compte. Pour une adresse IP, il nous faut l'heure exacte avec son fuseau horaire, ainsi que le port source.
 reasons-service-not-covered = L'injonction porte sur un service ou des données auxquels sa base légale ne s'applique pas.
 reasons-service-not-covered-remedy = {""}

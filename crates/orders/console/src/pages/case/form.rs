@@ -276,16 +276,24 @@ fn problem(
     })
 }
 
-/// Lists all reasons for a refusal. The two that the authority can fix come first, because
-/// reviewers choose them most often.
+/// Lists all reasons for a refusal. Those that the authority can fix come first, because reviewers
+/// choose them most often. A request for more information says what is missing, as its letter will.
 fn reasons(visit: &Visit) -> Vec<(&'static str, String)> {
-    let first = [RefusalCode::InsufficientInformation, RefusalCode::Overbroad];
+    let first = [
+        RefusalCode::InsufficientInformation,
+        RefusalCode::Incomplete,
+        RefusalCode::Overbroad,
+    ];
     let is_other = |code: &RefusalCode| code.is_for_people() && !first.contains(code);
     first
         .into_iter()
         .chain(RefusalCode::ALL.into_iter().filter(is_other))
         .map(|code| {
-            let text = codes::refusal_of(visit.language, code);
+            let text = match code {
+                RefusalCode::InsufficientInformation => visit.say(case::MISSING_FACTS),
+                RefusalCode::Incomplete => visit.say(case::MISSING_FORMALITIES),
+                _ => codes::refusal_of(visit.language, code),
+            };
             (code.as_str(), capitalised(text))
         })
         .collect()

@@ -38,7 +38,7 @@ pub(in crate::pages) async fn timeline(
     let path = format!("{}/history", visit.upstream_path(request_ref));
     if let Ok(history) = visit.get::<CaseHistory>(&path).await {
         let reason = rules::refusal_of_request(language, &file.request);
-        return entries(language, purpose, reason, &history.events);
+        return entries(language, purpose, reason.as_deref(), &history.events);
     }
 
     let objections: Vec<CaseEvent> = file.objections.iter().map(objection_event).collect();
