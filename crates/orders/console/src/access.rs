@@ -55,7 +55,7 @@ pub(crate) async fn admit(
 
     let (mut parts, body) = request.into_parts();
     let Some(session) = console.session(&parts.headers) else {
-        return Ok(console.to_sign_in(&parts));
+        return Ok(console.turn_away(parts, body).await);
     };
 
     let service = if rule.roles.contains(&AccessRole::AnswerClerk) {

@@ -40,6 +40,7 @@ mod site;
 mod testing;
 mod texts;
 mod tickets;
+mod unsent;
 mod upstream;
 mod visit;
 mod words;
@@ -58,12 +59,13 @@ use tokio::task::JoinSet;
 
 use authorities::Authorities;
 use challenges::Challenges;
-use pages::enrol::Enrolment;
-use pages::sign::{PendingStatement, SignedStatement};
+use pages::enrol::{Enrolment, EnrolmentCommand};
+use pages::sign::{LoggedStatement, PendingStatement, SignedStatement};
 use people::People;
 use session::Sessions;
 use site::Site;
 use tickets::Tickets;
+use unsent::UnsentAnswers;
 use upstream::Upstream;
 
 pub use ceremony::{Authenticator, PasskeyUse};
@@ -96,6 +98,12 @@ pub struct Console {
     prepared: Tickets<PendingStatement>,
     /// The signed statements whose delivery has not been confirmed.
     signed: Tickets<SignedStatement>,
+    /// The statements that were logged, by the token of the form that sent each.
+    logged: Tickets<LoggedStatement>,
+    /// The last page of each finished enrolment, by the token of its last form.
+    enrolled: Tickets<Option<EnrolmentCommand>>,
+    /// The answers that were sent after their session had ended.
+    unsent: Tickets<UnsentAnswers>,
     office: pages::desk::office::OfficeTickets,
     recent_files: pages::original::RecentFiles,
     /// Locked while an order's typed fields are read, merged and saved, so that two clerks who save
@@ -127,6 +135,9 @@ impl Console {
             enrolments: Tickets::default(),
             prepared: Tickets::default(),
             signed: Tickets::default(),
+            logged: Tickets::default(),
+            enrolled: Tickets::default(),
+            unsent: Tickets::default(),
             office: Default::default(),
             recent_files: Default::default(),
             typing: tokio::sync::Mutex::default(),

@@ -36,8 +36,10 @@ pub(crate) enum SignedAction {
     ObjectedWithoutReason,
     /// The taking back of an earlier decision.
     TakenBack,
-    /// A decision of the rights panel.
-    DecidedForPanel,
+    /// A panel member's vote to let a request go on.
+    ClearedForPanel,
+    /// A panel member's vote to refuse a request.
+    RefusedForPanel,
     /// A statement of fact about a request.
     Stated,
     /// The user stated that a typed order matches its original.
@@ -90,6 +92,8 @@ struct Drafts {
     answers: Mutex<VecDeque<(RequestId, String)>>,
     /// The salted text that was signed for each request. Later changes to the form do not touch it.
     signed: Mutex<VecDeque<(RequestId, String)>>,
+    /// The texts of decisions that were taken back and then made again, the oldest first.
+    superseded: Mutex<VecDeque<(RequestId, String)>>,
     /// The cases for which the user has prepared a decision.
     reviews: Mutex<VecDeque<(RequestId, Review)>>,
     /// The order drafts, each with the time of its last change. They contain personal data, so none
@@ -114,9 +118,32 @@ impl Session {
         value_for(&lock(&self.drafts.signed), request)
     }
 
-    /// Saves the checklist text that the user has signed for a request.
+    /// Saves the checklist text that the user has signed for a request. The text of an earlier
+    /// decision stays among the [`Self::superseded_answers`].
     pub(crate) fn keep_signed(&self, request: RequestId, answers: String) {
-        keep_value(&mut lock(&self.drafts.signed), request, answers);
+        let mut signed = lock(&self.drafts.signed);
+        if let Some(earlier) = value_for(&signed, request).filter(|earlier| *earlier != answers) {
+            let mut superseded = lock(&self.drafts.superseded);
+            superseded.push_back((request, earlier));
+            if superseded.len() > MAX_ANSWER_DRAFTS {
+                superseded.pop_front();
+            }
+        }
+        keep_value(&mut signed, request, answers);
+    }
+
+    /// Forgets a checklist text whose decision has turned out to be rejected.
+    pub(crate) fn forget_signed(&self, request: RequestId, answers: &str) {
+        lock(&self.drafts.signed).retain(|(id, text)| *id != request || text != answers);
+    }
+
+    /// Returns the texts of the user's earlier decisions on a request, the oldest first.
+    pub(crate) fn superseded_answers(&self, request: RequestId) -> Vec<String> {
+        lock(&self.drafts.superseded)
+            .iter()
+            .filter(|(id, _)| *id == request)
+            .map(|(_, answers)| answers.clone())
+            .collect()
     }
 
     /// Returns the user's reviews of an order with their signed answers, in the order of signing.

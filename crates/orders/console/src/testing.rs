@@ -44,6 +44,8 @@ pub(crate) const CASE: &str =
 pub(crate) const OBJECTION: &str = "Иван is a journalist.";
 /// The id of the test user's decision passkey.
 pub(crate) const DECIDES: &str = "ZGVjaWRl";
+/// The id of the test user's sign-in passkey.
+pub(crate) const SIGNS_IN: &str = "c2lnbi1pbg";
 /// The HTML that precedes the value of a form's ticket.
 pub(crate) const TICKET: &str = r#"name="ticket" value"#;
 

@@ -34,18 +34,34 @@ impl<T> Tickets<T> {
     /// Stores a value, and returns the random token with which it can be taken once.
     pub(crate) fn keep(&self, value: T) -> String {
         let ticket = secret();
+        self.keep_as(ticket.clone(), value);
+        ticket
+    }
+
+    /// Stores the result of a form under its spent token, in case the form is sent again.
+    pub(crate) fn keep_as(&self, ticket: String, value: T) {
         let mut kept = lock(&self.0);
         if kept.len() >= MAX_TICKETS {
             kept.pop_front();
         }
-        kept.push_back((ticket.clone(), Instant::now(), value));
-        ticket
+        kept.push_back((ticket, Instant::now(), value));
     }
 
     /// Removes and returns the value that is stored under the token `ticket`, unless it was already
     /// taken or has expired.
     pub(crate) fn take(&self, ticket: &str) -> Option<T> {
         self.take_at(ticket, Instant::now())
+    }
+
+    /// Works like [`Self::take`], but leaves the value for further calls.
+    pub(crate) fn get(&self, ticket: &str) -> Option<T>
+    where
+        T: Clone,
+    {
+        lock(&self.0)
+            .iter()
+            .find(|(known, since, _)| known == ticket && since.elapsed() < TICKET_LIFETIME)
+            .map(|(_, _, value)| value.clone())
     }
 
     fn take_at(&self, ticket: &str, now: Instant) -> Option<T> {

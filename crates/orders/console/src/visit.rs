@@ -236,6 +236,17 @@ pub(crate) fn own_path(path: &str) -> &str {
     if is_local_path { path } else { "/" }
 }
 
+/// Works like [`own_path`], but keeps a query that has only the characters of an encoded one.
+pub(crate) fn own_url(url: &str) -> &str {
+    let (path, query) = url.split_once('?').unwrap_or((url, ""));
+    let is_encoded = |byte: u8| byte.is_ascii_alphanumeric() || b"%&*+-./=_~".contains(&byte);
+    if own_path(path) == path && query.bytes().all(is_encoded) {
+        url
+    } else {
+        own_path(path)
+    }
+}
+
 impl Console {
     /// Returns the session for the request's cookie. Ends the session if its passkey is no longer
     /// enrolled, and all of the user's sessions if the user is not.
@@ -410,6 +421,12 @@ mod tests {
     #[test]
     fn only_our_own_addresses_are_gone_back_to() {
         assert_eq!(own_path("/cases/DE/00"), "/cases/DE/00");
+        assert_eq!(
+            own_url("/cases?q=9%20Js&state=open"),
+            "/cases?q=9%20Js&state=open"
+        );
+        assert_eq!(own_url("/cases?q=\r\n"), "/cases");
+        assert_eq!(own_url("//example.org?q=1"), "/");
         for other in [
             "//example.org",
             "https://example.org",

@@ -353,7 +353,10 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     let [groups, states] = filters(visit, asked, list);
 
     CasesPage {
-        shell: Shell::for_visit(visit, language.of(cases::TITLE)),
+        shell: Shell {
+            back: format!("/cases{}", query(&[("q", text), ("state", &asked.state)])),
+            ..Shell::for_visit(visit, language.of(cases::TITLE))
+        },
         words: text.to_owned(),
         is_desk: is_desk(visit),
         lacks_unentered: is_desk(visit) && asked.state.is_empty(),

@@ -29,7 +29,7 @@ pub(crate) async fn review(
     CasePath(request_ref): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
-    let draft = answers.text();
+    let draft = answers.draft();
     visit.session.keep_draft(request_ref.request, draft.clone());
     let reply: CaseReply = visit.read(&request_ref).await?;
     let (asked, citations) = if answers.is_checklist() {
@@ -278,7 +278,60 @@ mod tests {
         assert!(!world.get(CASE, &ada).await.text.contains(logged), "once");
 
         let again = sign(&world, &page, &ada).await;
-        assert_eq!(again.status, 410, "a ticket is taken once");
+        assert_eq!(again.location(), CASE, "the same form leads to its result");
+        assert!(world.get(CASE, &ada).await.text.contains(logged));
+        let taken = world.approver.decisions.lock().expect("unpoisoned").len();
+        assert_eq!(taken, 1);
+    }
+
+    #[tokio::test]
+    async fn a_rejected_decision_replaces_no_answers_and_leaves_none() {
+        let world = World::new();
+        let ada = world.cookie();
+        let approve = [("decision", "approve"), ("reason", "")];
+        let answers = async || world.get(&format!("{CASE}/answers"), &ada).await;
+        let files = || std::fs::read_dir(world.data().join(FOLDER)).map_or(0, Iterator::count);
+        let reject = |is_rejected| {
+            *world.approver.has_decided.lock().expect("unpoisoned") = is_rejected;
+        };
+
+        // The outcome is unknown at first, and the decision is rejected when it is sent again.
+        *world.approver.silent.lock().expect("unpoisoned") = crate::pages::sign::TIMES;
+        let page = review(&world, QUESTIONS.len(), approve, &ada).await;
+        let ticket = sign(&world, &page, &ada)
+            .await
+            .value(crate::testing::TICKET);
+        assert_eq!(files(), 1);
+        reject(true);
+        let fields = [("ticket", ticket.as_str())];
+        let refused = world.post(&format!("{CASE}/again"), &fields, &ada).await;
+        assert!(
+            refused.text.contains(&format!("href=\"{CASE}\"")),
+            "{}",
+            refused.text
+        );
+        assert_eq!((answers().await.status.as_u16(), files()), (404, 0));
+
+        // Two tabs have prepared a decision each.
+        reject(false);
+        let first = review(&world, QUESTIONS.len(), approve, &ada).await;
+        let second = review(&world, QUESTIONS.len(), approve, &ada).await;
+        sign(&world, &first, &ada).await;
+        let signed = answers().await.text;
+        reject(true);
+        assert_eq!(sign(&world, &second, &ada).await.status, 409);
+        assert_eq!((answers().await.text, files()), (signed.clone(), 1));
+
+        // The first decision is taken back, and another is logged.
+        reject(false);
+        let third = review(&world, QUESTIONS.len(), approve, &ada).await;
+        sign(&world, &third, &ada).await;
+        world.approver.case.lock().expect("unpoisoned").now.obstacle = Some("decided".to_owned());
+        let page = world.get(CASE, &ada).await.text;
+        for text in [signed, answers().await.text] {
+            let salt = text.lines().last().expect("a salt");
+            assert_eq!(page.matches(salt).count(), 1, "{page}");
+        }
     }
 
     #[tokio::test]

@@ -84,7 +84,8 @@ struct CreationOptions {
 
 /// The `review enrol` command for a new passkey and its check digits, which the person passes to
 /// the trust file's owner.
-struct EnrolmentCommand {
+#[derive(Clone)]
+pub(crate) struct EnrolmentCommand {
     command: String,
     digits: String,
 }
@@ -296,6 +297,10 @@ pub(crate) async fn verify_trial(
     Fields(form): Fields<TrialForm>,
 ) -> Result<Response, PageError> {
     let language = language(&headers);
+    if let Some(made) = console.enrolled.get(&form.ticket) {
+        return Ok(last_page(&console, language, made));
+    }
+
     let mut enrolment = console
         .enrolments
         .take(&form.ticket)
@@ -334,17 +339,23 @@ pub(crate) async fn verify_trial(
         return Err(PageError::Expired);
     }
 
+    console.enrolled.keep_as(form.ticket, made.clone());
+    Ok(last_page(&console, language, made))
+}
+
+/// Renders the result of an enrolment. `made` is for a new passkey that signs decisions.
+fn last_page(console: &Console, language: Language, made: Option<EnrolmentCommand>) -> Response {
     let text = if made.is_some() {
         language.of(enrol::MADE)
     } else {
         language.of(enrol::MADE_ONE)
     };
 
-    Ok(page(&EnrolPage {
+    page(&EnrolPage {
         made,
         is_done: true,
-        ..empty(&console, language, text)
-    }))
+        ..empty(console, language, text)
+    })
 }
 
 /// Returns the reason why the trial signature of a new passkey is invalid, if it is.
@@ -398,9 +409,14 @@ mod tests {
         let mut given = answer(challenge(&page));
         given.flags = flags;
         let ticket = page.value(TICKET);
-        world
-            .sign("/enrol/tried", &ticket, &signed(id, given), "")
-            .await
+        let form = signed(id, given);
+        let result = world.sign("/enrol/tried", &ticket, &form, "").await;
+
+        // Only the last page can be reloaded.
+        let reloaded = world.sign("/enrol/tried", &ticket, &form, "").await;
+        let is_last = !result.text.contains("data-resident");
+        assert_eq!(reloaded.text == result.text, is_last, "{}", reloaded.text);
+        result
     }
 
     #[tokio::test]

@@ -33,7 +33,7 @@ use serde::Deserialize;
 use crate::moments;
 use crate::page_error::PageError;
 use crate::site::Site;
-use crate::visit::{Fields, Visit, own_path, parse_field};
+use crate::visit::{Fields, Visit, own_url, parse_field};
 use crate::words::errors::Explanation;
 use crate::words::{self, Text, layout, page_errors};
 use navigation::Tab;
@@ -161,7 +161,9 @@ struct ResendOffer {
 fn case_of_form(path: &str) -> Option<String> {
     match path.split('/').collect::<Vec<_>>()[..] {
         ["", "orders", id, _] => Some(format!("/orders/{id}/case")),
-        ["", "requests", jurisdiction, id, _] => Some(format!("/requests/{jurisdiction}/{id}")),
+        ["", section @ ("cases" | "requests"), jurisdiction, id, _] => {
+            Some(format!("/{section}/{jurisdiction}/{id}"))
+        }
         _ => None,
     }
 }
@@ -183,7 +185,15 @@ pub(crate) fn error_page(
         shell: Shell::outside(site, language, title),
         explained,
         again,
-        case: if matches!(page_error, PageError::Refused { .. } | PageError::NotFound) {
+        case: if matches!(
+            page_error,
+            PageError::Refused { .. }
+                | PageError::NotFound
+                | PageError::Expired
+                | PageError::Away
+                | PageError::NotVerified(_)
+                | PageError::UnknownPasskey
+        ) {
             posted_to
                 .and_then(case_of_form)
                 .map(|path| site.address(&path))
@@ -210,7 +220,7 @@ pub(crate) async fn choose_language(
 ) -> Result<Response, PageError> {
     let language: Language = parse_field(&chosen.language)?;
     let cookie = site.cookie("language", language.as_str(), 365 * 24 * 60 * 60);
-    let back = Redirect::to(&site.address(own_path(&chosen.back)));
+    let back = Redirect::to(&site.address(own_url(&chosen.back)));
     Ok(([(SET_COOKIE, cookie)], back).into_response())
 }
 

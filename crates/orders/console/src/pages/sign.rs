@@ -11,7 +11,7 @@ use askama::Template;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
 use bailiwick_envelope::Canonical;
-use bailiwick_envelope::approval::{Approval, ApprovalStatement};
+use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::passkey::Assertion;
 use bailiwick_envelope::second_look::{SecondLook, SecondLookStatement};
@@ -50,7 +50,10 @@ impl Statement {
         match self {
             Self::Decision(_) => SignedAction::Decided,
             Self::SecondLook(_) => SignedAction::TakenBack,
-            Self::Panel(_) => SignedAction::DecidedForPanel,
+            Self::Panel(unsigned) => match unsigned.decision {
+                Decision::Approve => SignedAction::ClearedForPanel,
+                Decision::Refuse(_) => SignedAction::RefusedForPanel,
+            },
             Self::Case(unsigned) => match unsigned.what {
                 Stated::CalledBack { .. } => SignedAction::CalledBack,
                 Stated::Transcribed => SignedAction::Transcribed,
@@ -96,6 +99,14 @@ pub(crate) struct SignedStatement {
     action: SignedAction,
     object: SignedObject,
     answers: String,
+}
+
+/// A statement that was logged. Sending its form again leads to the same confirmation.
+#[derive(Clone)]
+pub(crate) struct LoggedStatement {
+    person: Name,
+    request_ref: OfRequest,
+    action: SignedAction,
 }
 
 #[derive(Template)]
@@ -181,6 +192,10 @@ pub(crate) async fn decide(
     CasePath(request_ref): CasePath,
     Fields(form): Fields<SignatureForm>,
 ) -> Result<Response, PageError> {
+    if let Some(confirmation) = confirm_again(&visit, request_ref, &form.ticket) {
+        return Ok(confirmation);
+    }
+
     let console = &visit.console;
     let PendingStatement {
         statement, answers, ..
@@ -199,7 +214,6 @@ pub(crate) async fn decide(
         .verify(&statement.challenge())
         .map_err(PageError::NotVerified)?;
 
-    signed_answers::keep(&visit, &request_ref, &answers);
     let signed = SignedStatement {
         person,
         request_ref,
@@ -207,7 +221,7 @@ pub(crate) async fn decide(
         object: statement.signed(assertion),
         answers,
     };
-    submit(&visit, signed).await
+    submit(&visit, signed, form.ticket).await
 }
 
 /// The form that resends a signed statement whose delivery was not confirmed. It has the token
@@ -224,13 +238,28 @@ pub(crate) async fn again(
     CasePath(request_ref): CasePath,
     Fields(form): Fields<ResendForm>,
 ) -> Result<Response, PageError> {
+    if let Some(confirmation) = confirm_again(&visit, request_ref, &form.ticket) {
+        return Ok(confirmation);
+    }
+
     let signed = visit
         .console
         .signed
         .take(&form.ticket)
         .filter(|signed| signed.person == visit.person && signed.request_ref == request_ref)
         .ok_or(PageError::Expired)?;
-    submit(&visit, signed).await
+    submit(&visit, signed, form.ticket).await
+}
+
+/// Leads to the confirmation of a statement that the form with this token has already logged.
+fn confirm_again(visit: &Visit, request_ref: OfRequest, ticket: &str) -> Option<Response> {
+    let logged = visit
+        .console
+        .logged
+        .get(ticket)
+        .filter(|logged| logged.person == visit.person && logged.request_ref == request_ref)?;
+    visit.session.note_done(request_ref.request, logged.action);
+    Some(Redirect::to(&visit.console.address(&visit.path)).into_response())
 }
 
 /// Returns the last segment of the API path at the approver or intake desk to which this kind of
@@ -239,7 +268,7 @@ pub(super) fn path_of(action: SignedAction) -> &'static str {
     match action {
         SignedAction::Decided | SignedAction::ObjectedWithoutReason => "decisions",
         SignedAction::TakenBack => "second-look",
-        SignedAction::DecidedForPanel => "panel-decisions",
+        SignedAction::ClearedForPanel | SignedAction::RefusedForPanel => "panel-decisions",
         SignedAction::Stated | SignedAction::Transcribed | SignedAction::CalledBack => "statements",
     }
 }
@@ -248,7 +277,9 @@ pub(super) fn path_of(action: SignedAction) -> &'static str {
 /// `request`, if any.
 pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&'static str; 2]> {
     Some(match visit.session.just_done(request)? {
-        SignedAction::Decided => [visit.say(case::LOGGED), visit.say(case::LOGGED_HINT)],
+        SignedAction::Decided | SignedAction::RefusedForPanel => {
+            [visit.say(case::LOGGED), visit.say(case::LOGGED_HINT)]
+        }
         SignedAction::ObjectedWithoutReason => [
             visit.say(case::REASON_UNSENT),
             visit.say(case::REASON_UNSENT_HINT),
@@ -257,14 +288,21 @@ pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&
             visit.say(case::TAKEN_BACK),
             visit.say(case::TAKEN_BACK_HINT),
         ],
-        SignedAction::DecidedForPanel => [visit.say(case::LOGGED), visit.say(desk::LOOK_AGAIN)],
+        SignedAction::ClearedForPanel => {
+            [visit.say(case::LOGGED), visit.say(desk::PANEL_LOOK_AGAIN)]
+        }
         SignedAction::Stated | SignedAction::Transcribed | SignedAction::CalledBack => {
             [visit.say(desk::STATED), visit.say(desk::STATED_HINT)]
         }
     })
 }
 
-async fn submit(visit: &Visit, signed: SignedStatement) -> Result<Response, PageError> {
+/// Submits a signed statement, which came with the form that has the token `ticket`.
+async fn submit(
+    visit: &Visit,
+    signed: SignedStatement,
+    ticket: String,
+) -> Result<Response, PageError> {
     let console = &visit.console;
     let request_ref = signed.request_ref;
     let path = format!(
@@ -280,17 +318,26 @@ async fn submit(visit: &Visit, signed: SignedStatement) -> Result<Response, Page
 
     let sent: Result<RequestDetail, PageError> = send(visit, &path, &signed.object).await;
     if sent.as_ref().is_err_and(is_transient) {
+        signed_answers::keep_unconfirmed(visit, &request_ref, &signed.answers);
         return Err(PageError::Unconfirmed {
             action: console.address(&format!("{}/again", visit.path)),
             ticket: console.signed.keep(signed),
         });
     }
 
-    let detail = sent?;
+    let detail =
+        sent.inspect_err(|_| signed_answers::discard(visit, &request_ref, &signed.answers))?;
+    signed_answers::keep(visit, &request_ref, &signed.answers);
     let action = signed_answers::send_reason(visit, &request_ref, signed.answers)
         .await
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.action);
     visit.session.note_done(request_ref.request, action);
+    let logged = LoggedStatement {
+        person: signed.person,
+        request_ref,
+        action,
+    };
+    console.logged.keep_as(ticket, logged);
 
     let here = console.address(&visit.path);
     let page_of = |next: OfRequest| {
@@ -331,7 +378,9 @@ async fn submit(visit: &Visit, signed: SignedStatement) -> Result<Response, Page
 async fn next_case(visit: &Visit, decided: RequestId, action: SignedAction) -> Option<OfRequest> {
     match action {
         SignedAction::Decided => next_for_reviewer(visit, decided).await.ok()?,
-        SignedAction::DecidedForPanel => next_for_panel(visit, decided).await.ok()?,
+        SignedAction::ClearedForPanel | SignedAction::RefusedForPanel => {
+            next_for_panel(visit, decided).await.ok()?
+        }
         SignedAction::ObjectedWithoutReason
         | SignedAction::TakenBack
         | SignedAction::Stated

@@ -7,7 +7,7 @@ use askama::Template;
 use axum::extract::{Query, State};
 use axum::http::header::SET_COOKIE;
 use axum::http::{HeaderMap, StatusCode};
-use axum::response::{IntoResponse, Redirect, Response};
+use axum::response::{AppendHeaders, IntoResponse, Redirect, Response};
 use bailiwick_service::access::{AccessRole, ROLES_PATH};
 use serde::Deserialize;
 
@@ -28,6 +28,8 @@ struct SignInPage {
     shell: Shell,
     asked: PasskeyForm,
     ticket: String,
+    /// What has happened to the user's last session, if that needs saying.
+    notice: Option<&'static str>,
     /// The path to redirect to after signing in.
     next: String,
     button: &'static str,
@@ -41,6 +43,9 @@ struct SignInPage {
 pub(crate) struct ReturnQuery {
     #[serde(default)]
     next: String,
+    /// Whether the user has just signed out.
+    #[serde(default)]
+    out: bool,
 }
 
 /// `GET /sign-in`: asks for the sign-in passkey.
@@ -55,11 +60,22 @@ pub(crate) async fn show(
     }
     let language = language(&headers);
     let (ticket, challenge) = console.sign_ins.issue(Instant::now());
+    let next = own_path(&wanted.next);
+    let notice = if console.has_unsent(&headers) {
+        Some(sign_in::NOT_RECORDED)
+    } else {
+        wanted.out.then_some(sign_in::SIGNED_OUT)
+    };
+
     page(&SignInPage {
-        shell: Shell::outside(&console.site, language, language.of(sign_in::TITLE)),
+        shell: Shell {
+            back: format!("/sign-in?next={next}"),
+            ..Shell::outside(&console.site, language, language.of(sign_in::TITLE))
+        },
+        notice: notice.map(|text| language.of(text)),
         asked: console.ask_passkey(None, PasskeyUse::SignIn, &challenge),
         ticket,
-        next: own_path(&wanted.next).to_owned(),
+        next: next.to_owned(),
         button: language.of(sign_in::BUTTON),
         has_rule: console.config.serves == Serves::Approver,
     })
@@ -80,6 +96,7 @@ pub(crate) struct SignInForm {
 /// a signature cannot be guessed, and a stranger could use a limit up.
 pub(crate) async fn sign_in(
     State(console): State<Arc<Console>>,
+    headers: HeaderMap,
     Fields(form): Fields<SignInForm>,
 ) -> Result<Response, PageError> {
     let now = Instant::now();
@@ -110,7 +127,12 @@ pub(crate) async fn sign_in(
         .site
         .cookie(&console.session_cookie(), &token, COOKIE_SECONDS);
     let next = Redirect::to(&console.address(own_path(&form.next)));
-    Ok(([(SET_COOKIE, cookie)], next).into_response())
+    let forgotten = console
+        .sessions
+        .find(&token, now)
+        .and_then(|session| console.restore_unsent(&headers, &session));
+    let cookies = [cookie].into_iter().chain(forgotten);
+    Ok((AppendHeaders(cookies.map(|it| (SET_COOKIE, it))), next).into_response())
 }
 
 /// `POST /sign-out`: ends the session.
@@ -119,24 +141,22 @@ pub(crate) async fn sign_out(State(console): State<Arc<Console>>, headers: Heade
     if let Some(token) = cookie(&headers, &name) {
         console.sessions.end(token);
     }
-    let next = Redirect::to(&console.address("/sign-in"));
+    let next = Redirect::to(&console.address("/sign-in?out=true"));
     ([(SET_COOKIE, console.site.cookie(&name, "", 0))], next).into_response()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Answer, Page, World, answer, challenge, signed};
+    use crate::testing::{Answer, Page, SIGNS_IN, World, answer, challenge, signed};
 
-    /// The id of the test user's sign-in passkey.
-    const ID: &str = "c2lnbi1pbg";
     const TICKET: &str = r#"name="ticket" value"#;
 
     async fn attempt(world: &World, change: impl FnOnce(&mut Answer)) -> Page {
         let page = world.get("/sign-in", "").await;
         let mut given = answer(challenge(&page));
         change(&mut given);
-        let form = signed(ID, given);
+        let form = signed(SIGNS_IN, given);
         world.sign("/sign-in", &page.value(TICKET), &form, "").await
     }
 
@@ -161,7 +181,11 @@ mod tests {
         assert_eq!(world.get("/", session).await.status, 200);
 
         let out = world.post("/sign-out", &[], session).await;
-        assert_eq!(out.location(), "/sign-in");
+        let confirmation = world.get(out.location(), "").await.text;
+        assert!(
+            confirmation.contains("You are signed out."),
+            "{confirmation}"
+        );
         assert_eq!(world.get("/", session).await.status, 303);
     }
 
@@ -200,7 +224,7 @@ mod tests {
         let form = signed("ZGVjaWRl", answer(challenge));
         let other = world.sign("/sign-in", &ticket, &form, "").await;
         assert_eq!(other.status, 403, "it is for decisions");
-        let form = signed(ID, answer(challenge));
+        let form = signed(SIGNS_IN, answer(challenge));
         for status in [303, 410] {
             let page = world.sign("/sign-in", &ticket, &form, "").await;
             assert_eq!(page.status, status);
@@ -226,7 +250,7 @@ mod tests {
             world.console.sign_ins.issue(Instant::now());
         }
 
-        let form = signed(ID, answer(challenge(&page)));
+        let form = signed(SIGNS_IN, answer(challenge(&page)));
         let own = world.sign("/sign-in", &page.value(TICKET), &form, "").await;
         assert_eq!(own.status, 303, "{}", own.text);
 

@@ -26,7 +26,7 @@ fn file_name(visit: &Visit, request_ref: &OfRequest, answers: &str) -> String {
     )
 }
 
-/// Keeps the answers that the visitor has signed, so that the visitor can download them.
+/// Keeps the answers of a decision that was logged, so that the visitor can download them.
 ///
 /// Answers without free text are also written to disk, so a routine approval can be audited even if
 /// its reviewer keeps nothing. Notes and reasons may name people, and stay in memory.
@@ -45,6 +45,24 @@ pub(super) fn keep(visit: &Visit, request_ref: &OfRequest, answers: &str) {
         if let Err(error) = written {
             tracing::warn!(%error, "cannot keep signed answers for auditors");
         }
+    }
+}
+
+/// Keeps the answers of a decision that may have been logged, unless an earlier one has answers.
+pub(super) fn keep_unconfirmed(visit: &Visit, request_ref: &OfRequest, answers: &str) {
+    if visit.session.signed_answers(request_ref.request).is_none() {
+        keep(visit, request_ref, answers);
+    }
+}
+
+/// Undoes [`keep_unconfirmed`] for a decision that was rejected.
+pub(super) fn discard(visit: &Visit, request_ref: &OfRequest, answers: &str) {
+    visit.session.forget_signed(request_ref.request, answers);
+    let folder = visit.console.config.data.join(FOLDER);
+    if let Err(error) = std::fs::remove_file(folder.join(file_name(visit, request_ref, answers)))
+        && error.kind() != std::io::ErrorKind::NotFound
+    {
+        tracing::warn!(%error, "cannot delete the answers of a rejected decision");
     }
 }
 

@@ -53,6 +53,8 @@ pub(crate) struct Approver {
     pub(crate) found: Mutex<Option<CaseList>>,
     /// All second looks received.
     pub(crate) looks: Mutex<Vec<SecondLook>>,
+    /// Whether it rejects decisions, because the slot has decided.
+    pub(crate) has_decided: Mutex<bool>,
     /// The number of upcoming submissions that fail with an unknown outcome.
     pub(crate) silent: Mutex<u8>,
 }
@@ -70,6 +72,7 @@ impl Approver {
             searches: Mutex::default(),
             found: Mutex::default(),
             looks: Mutex::default(),
+            has_decided: Mutex::default(),
             silent: Mutex::default(),
         }
     }
@@ -187,6 +190,11 @@ async fn prepare(Path(of): Path<OfRequest>, Json(asked): Json<ToPrepare>) -> Jso
 }
 
 async fn decide(State(approver): State<Arc<Approver>>, Json(sent): Json<SignedObject>) -> Response {
+    if *approver.has_decided.lock().expect("unpoisoned") {
+        let error = FieldError::new("call", "conflict", "the slot has decided");
+        return (StatusCode::CONFLICT, Json(ErrorBody { error })).into_response();
+    }
+
     let approval = hex::decode(sent.signed).expect("hexadecimal");
     let approval = Approval::from_bytes(&approval).expect("a decision");
     approver

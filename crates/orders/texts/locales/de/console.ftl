@@ -322,6 +322,7 @@ case-leads-to-denial = Es wird nichts herausgegeben. Wird dem Ersuchen stattgege
 case-any-records = alle passenden Datensätze
 case-take-back = Meine Entscheidung zurücknehmen
 case-answers = Ihre Antworten
+case-superseded-answers = Die Antworten zu einer Entscheidung, die Sie zurückgenommen haben
 case-keep-answers = Das Protokoll enthält nur ihre mit einem Zufallswert gebildete Prüfsumme. Haben Sie eine Anmerkung oder Begründung geschrieben, laden Sie sie jetzt herunter: Die Konsole bewahrt dann keine Kopie für eine Prüfung auf.
 case-yes = Ja
 case-no = Nein
@@ -989,6 +990,7 @@ desk-sign-statement = Erklärung unterschreiben
 desk-ends = Danach wird zu diesem Ersuchen nichts mehr herausgegeben.
 desk-unread = Kein Ausschussmitglied hat diese Anordnung gelesen. Sehen Sie in der Anordnung selbst nach, ob sie nicht mehr geheim ist: Nach Ihrer Unterschrift kann jeder davon erfahren.
 desk-look-again = In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Bitten Sie in dieser Zeit ein Ausschussmitglied, auf einem anderen Gerät nachzusehen: Seine Seite zu diesem Ersuchen zeigt, was unterschrieben wurde. Wollten Sie das nicht unterschreiben, ziehen Sie das Ersuchen zurück.
+desk-panel-look-again = In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Bitten Sie in dieser Zeit ein Ausschussmitglied, auf einem anderen Gerät nachzusehen: Seine Seite zu diesem Ersuchen zeigt, was unterschrieben wurde. Wollten Sie das nicht unterschreiben, lassen Sie das Ersuchen von der Sachbearbeitung zurückziehen.
 desk-stated = Ihre Erklärung steht im Protokoll
 desk-stated-hint = Diese Seite zeigt, was daraus folgt.
 desk-clear = Weitere Bearbeitung zulassen
@@ -2206,6 +2208,8 @@ service_error-code-malformed = Ein Wert ist ungültig. Gehen Sie zurück, und pr
 ## sign_in: The texts of the sign-in page.
 
 sign_in-title = Anmelden
+sign_in-signed-out = Sie sind abgemeldet.
+sign_in-not-recorded = Ihre Sitzung ist beendet. Ihre Entscheidung wurde nicht gespeichert. Melden Sie sich innerhalb von zehn Minuten an, prüfen Sie Ihre Antworten und unterschreiben Sie erneut.
 sign_in-hint = Verwenden Sie den Passkey auf diesem Computer, mit Fingerabdruck, Gesicht oder PIN.
 sign_in-button = Mit Ihrem Passkey anmelden
 sign_in-rule = Ihr Sicherheitsschlüssel dient nur für Entscheidungen. Wird er hier verlangt, brechen Sie ab und rufen Sie uns an.

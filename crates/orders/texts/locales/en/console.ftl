@@ -435,6 +435,7 @@ case-leads-to-denial = Nothing will be released. If the request passes, the auth
 case-any-records = any matching records
 case-take-back = Take my decision back
 case-answers = Your answers
+case-superseded-answers = The answers of a decision that you took back
 case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.
 case-yes = Yes
 case-no = No
@@ -1254,6 +1255,7 @@ desk-unread = No committee member has read this order. Check in the order itself
 # The advice to check a signed statement on another device (a second look), shown for a statement
 # that lets the request proceed.
 desk-look-again = No records are released in the first minutes after you sign. Use this time to ask a reviewer to check on another device: their page of this request shows what was signed. If that is not what you meant to sign, withdraw the request.
+desk-panel-look-again = No records are released in the first minutes after you sign. Use this time to ask a reviewer to check on another device: their page of this request shows what was signed. If that is not what you meant to sign, ask a clerk to withdraw the request.
 
 desk-stated = Your statement is logged
 desk-stated-hint = This page shows what follows from it.
@@ -2611,6 +2613,8 @@ service_error-code-malformed = A value is not valid. Go back, and check what you
 ## sign_in: The texts of the sign-in page.
 
 sign_in-title = Sign in
+sign_in-signed-out = You are signed out.
+sign_in-not-recorded = Your session has ended. Your decision was not recorded. Sign in within ten minutes, check your answers, and sign again.
 sign_in-hint = Use the passkey on this computer, with your fingerprint, your face or a PIN.
 sign_in-button = Sign in with your passkey
 sign_in-rule = Your security key is for decisions only. If it is asked for here, stop and call us.

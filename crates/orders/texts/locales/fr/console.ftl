@@ -322,6 +322,7 @@ case-leads-to-denial = Aucune donnée ne sera communiquée. Si la demande est ac
 case-any-records = toutes les données correspondantes
 case-take-back = Retirer ma décision
 case-answers = Vos réponses
+case-superseded-answers = Les réponses d'une décision que vous avez retirée
 case-keep-answers = Le journal n'en contient qu'une empreinte salée. Si vous avez rédigé une remarque ou une motivation, téléchargez-les maintenant : la console n'en garde alors aucune copie pour un audit.
 case-yes = Oui
 case-no = Non
@@ -985,6 +986,7 @@ desk-sign-statement = Signer votre déclaration
 desk-ends = Plus rien ne sera alors communiqué pour cette demande.
 desk-unread = Aucun membre d'un comité n'a lu cette injonction. Vérifiez dans l'injonction elle-même qu'elle n'est plus secrète : après votre signature, tout le monde peut en prendre connaissance.
 desk-look-again = Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour demander à un membre d'un comité de vérifier sur un autre appareil : sa page de cette demande montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, retirez la demande.
+desk-panel-look-again = Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour demander à un membre d'un comité de vérifier sur un autre appareil : sa page de cette demande montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, faites retirer la demande par une personne chargée de la saisie.
 desk-stated = Votre déclaration est inscrite au journal
 desk-stated-hint = Cette page en montre les conséquences.
 desk-clear = Laisser la demande suivre son cours
@@ -2202,6 +2204,8 @@ service_error-code-malformed = Une valeur n'est pas valide. Revenez en arrière 
 ## sign_in: The texts of the sign-in page.
 
 sign_in-title = Se connecter
+sign_in-signed-out = Votre session est fermée.
+sign_in-not-recorded = Votre session a pris fin. Votre décision n'a pas été enregistrée. Connectez-vous dans les dix minutes, vérifiez vos réponses, puis signez de nouveau.
 sign_in-hint = Utilisez la clé d'accès de cet ordinateur, avec votre empreinte digitale, votre visage ou un code PIN.
 sign_in-button = Se connecter avec votre clé d'accès
 sign_in-rule = Votre clé de sécurité ne sert qu'aux décisions. Si elle vous est demandée ici, arrêtez-vous et appelez-nous.

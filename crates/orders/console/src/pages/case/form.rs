@@ -13,6 +13,9 @@ use crate::page_error::PageError;
 use crate::visit::Visit;
 use crate::words::{capitalised, case, codes};
 
+/// The start of the line in a draft that has the code of a refusal.
+const CHOSEN_REASON: &str = "Reason:";
+
 /// The display data of a case's decision form.
 pub(in crate::pages) struct Form {
     /// The first error to correct: the id of its field, and a message.
@@ -43,6 +46,7 @@ impl Form {
     pub(in crate::pages) fn shows_refusal(&self) -> bool {
         !(self.signs_here && self.can_approve)
             || self.lacks_reason
+            || self.reason.is_some()
             || self.lacks_objection
             || self.objection.as_ref().is_some_and(|text| !text.is_empty())
             || self.questions.iter().any(|question| question.is_no)
@@ -80,8 +84,8 @@ pub(crate) enum OpenInput {
     Questions,
     /// A refusal needs a reason.
     Reason,
-    /// An objection with this code also needs a written reason.
-    Objection(RefusalCode),
+    /// An objection also needs a written reason.
+    Objection,
 }
 
 impl Answers {
@@ -117,8 +121,16 @@ impl Answers {
         self.0.contains_key("q1") && !self.0.keys().any(is_newer)
     }
 
-    /// Returns the answers and the written reason as the text that is saved.
-    pub(crate) fn text(&self) -> String {
+    /// Returns the text that is saved until the decision is signed. It has the chosen reason too.
+    pub(crate) fn draft(&self) -> String {
+        match RefusalCode::from_word(self.field("reason")) {
+            Some(code) => format!("{}{CHOSEN_REASON} {}\n", self.text(), code.as_str()),
+            None => self.text(),
+        }
+    }
+
+    /// Returns the answers and the written reason.
+    fn text(&self) -> String {
         checklist::with_objection(&self.answered_text(), self.field("objection"))
     }
 
@@ -174,7 +186,7 @@ impl Answers {
         if (1..=OBJECTION_CHARS).contains(&checklist::objection(&text).chars().count()) {
             Ok((Decision::Refuse(code), text))
         } else {
-            Err(OpenInput::Objection(code))
+            Err(OpenInput::Objection)
         }
     }
 
@@ -237,12 +249,9 @@ pub(in crate::pages) fn form(
         },
         lacks_reason: matches!(open, Some(OpenInput::Reason)),
         reasons: reasons(visit),
-        reason: match open {
-            Some(OpenInput::Objection(code)) => Some(*code),
-            _ => None,
-        },
+        reason: checklist::answer(draft, CHOSEN_REASON).and_then(RefusalCode::from_word),
         objection: now.panel.then(|| checklist::objection(draft)),
-        lacks_objection: matches!(open, Some(OpenInput::Objection(_))),
+        lacks_objection: matches!(open, Some(OpenInput::Objection)),
     }
 }
 
@@ -259,7 +268,7 @@ fn problem(
             "reason".to_owned(),
             language.of(case::CHOOSE_ERROR).to_owned(),
         ),
-        OpenInput::Objection(_) => (
+        OpenInput::Objection => (
             "objection".to_owned(),
             language.of(case::OBJECTION_ERROR).to_owned(),
         ),

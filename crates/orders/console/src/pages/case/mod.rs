@@ -41,7 +41,8 @@ use mail_banner::MailBanner;
 use questions::Topic;
 use timeline::{Event, timeline};
 
-pub(super) use form::{Answers, Form, OpenInput, form};
+pub(crate) use form::Answers;
+pub(super) use form::{Form, OpenInput, form};
 pub(super) use questions::Question;
 
 #[derive(Template)]
@@ -80,6 +81,8 @@ struct CasePage {
     can_take_back: bool,
     /// The checklist answers that the reviewer has signed.
     signed_answers: Option<String>,
+    /// Those of the reviewer's decisions that were taken back.
+    superseded_answers: Vec<String>,
     form: Option<Form>,
 }
 
@@ -190,7 +193,7 @@ pub(crate) async fn keep_answers(
 ) -> Response {
     visit
         .session
-        .keep_draft(request_ref.request, answers.text());
+        .keep_draft(request_ref.request, answers.draft());
     if answers.is_quiet() {
         StatusCode::NO_CONTENT.into_response()
     } else {
@@ -273,6 +276,7 @@ fn case_page(
         } else {
             None
         },
+        superseded_answers: visit.session.superseded_answers(file.request.id),
         form,
         obstacle: obstacle.or_else(|| {
             let taken_back = codes::obstacle(language, "taken-back");

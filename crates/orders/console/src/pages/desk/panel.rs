@@ -81,7 +81,7 @@ pub(crate) async fn review(
 ) -> Result<Response, PageError> {
     visit
         .session
-        .keep_draft(request_ref.request, answers.text());
+        .keep_draft(request_ref.request, answers.draft());
     let detail: RequestDetail = visit.read(&request_ref).await?;
     let signer = signer(&visit, request_ref.jurisdiction).await?;
 
@@ -145,7 +145,7 @@ fn describe_in_sentence(visit: &Visit, detail: &RequestDetail, decision: Decisio
 }
 
 fn consequences(visit: &Visit, decision: Decision) -> Vec<String> {
-    let again = (decision == Decision::Approve).then_some(visit.say(desk::LOOK_AGAIN));
+    let again = (decision == Decision::Approve).then_some(visit.say(desk::PANEL_LOOK_AGAIN));
     [visit.say(desk::PANEL_FINAL)]
         .into_iter()
         .chain(again)
