@@ -249,7 +249,7 @@ fn failure_line(failure: &Failure) -> FailureLine {
 }
 
 /// Returns a line for each person who has decided or still must: first the committees' reviewers,
-/// then the rights panel.
+/// then the rights panel. While the panel decides, the reviewers who must wait for it are left out.
 fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine> {
     let jurisdiction = view.request.jurisdiction;
     let id = view.id;
@@ -276,6 +276,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
     required_reviewers(around.committee, view)
         .into_iter()
         .map(reviewer)
+        .filter(|line| line.decision.is_some() || view.state != RequestState::Escalated)
         .chain(panel)
         .collect()
 }
