@@ -343,6 +343,14 @@ async fn a_secret_without_records(cluster: &Running) -> anyhow::Result<()> {
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let typed = "case 2026/0816".parse()?;
     let (code, id) = find_request(&reach, &typed, Some(home()), None).await?;
+    eventually("the review", PATIENCE, || async {
+        let view = read_request(&reach, code, id).await?;
+        Ok((view.state.as_str() == "in-review").then_some(()))
+    })
+    .await?;
+    cluster
+        .approve(id, &["anna", "ben", "dora", "emil"])
+        .await?;
     eventually("a member to read the order", PATIENCE, || async {
         let view = read_request(&reach, code, id).await?;
         ensure!(view.state.as_str() == "no-data", "{}", view.state);

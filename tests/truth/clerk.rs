@@ -109,7 +109,7 @@ impl Clerk<'_> {
         })
     }
 
-    /// Has both committees approve a request. Returns false if it ended before their review.
+    /// Has both committees approve a request. Returns false if it ends without a disclosure.
     pub(crate) fn approve(&self, request: &Request) -> Result<bool> {
         // A typed order stays incomplete until the approvers have seen the call-back.
         let passing = [
@@ -133,7 +133,7 @@ impl Clerk<'_> {
         let mut awaits_consent = self.is_notified();
         loop {
             match self.state_after(request, &passing)?.as_str() {
-                "no-data" => return Ok(false),
+                "no-data" if reviewers.is_empty() => return Ok(false),
                 "refused" if !is_reached => return Ok(false),
                 // The panel's refusal of another order about one of these people can come at any
                 // time.
@@ -142,7 +142,6 @@ impl Clerk<'_> {
                         self.run(person, &format!("panel clear {request} {checklist} --yes"))?;
                     }
                 }
-                // A request without records waits for the enforcing authority before any review.
                 "in-review" | "held-for-authority" if awaits_consent => {
                     self.clear_enforcing_authority(request)?;
                     awaits_consent = false;
@@ -155,7 +154,10 @@ impl Clerk<'_> {
                         reviewers.pop();
                     }
                 }
-                "approved" | "releasing" | "disclosed" if reviewers.is_empty() => return Ok(true),
+                "approved" | "releasing" if reviewers.is_empty() => {
+                    self.state_after(request, &["approved", "releasing"])?;
+                }
+                "disclosed" if reviewers.is_empty() => return Ok(true),
                 _ => bail!(
                     "{}",
                     self.cluster
@@ -416,10 +418,9 @@ impl Clerk<'_> {
         let whole = format!("--order {signed} --whole-order");
         let mut waiting = Vec::new();
         for request in entered {
-            match self.state_after(request, &["received", "triage"])?.as_str() {
-                "in-review" | "escalated" => waiting.push(request),
-                "held-for-authority" => ensure!(!self.approve(request)?, "{request} has records"),
-                _ => {}
+            let state = self.state_after(request, &["received", "triage"])?;
+            if ["in-review", "escalated"].contains(&state.as_str()) {
+                waiting.push(request);
             }
         }
 

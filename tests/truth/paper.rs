@@ -326,17 +326,9 @@ impl<'a> Office<'a> {
 
     /// Signs the statements that a request needs.
     fn vouch(&mut self, request: &Request) -> Result<()> {
-        match self
-            .clerk
-            .state_after(request, &["received", "triage"])?
-            .as_str()
-        {
-            "incomplete" => {
-                state(&mut self.mila, request, "transcribed")?;
-                state(&mut self.noah, request, "confirmed")?;
-            }
-            "no-data" => state(&mut self.noah, request, "compared")?,
-            _ => {}
+        if self.clerk.state_after(request, &["received", "triage"])? == "incomplete" {
+            state(&mut self.mila, request, "transcribed")?;
+            state(&mut self.noah, request, "confirmed")?;
         }
         Ok(())
     }

@@ -1,5 +1,5 @@
 //! Takes the same order through a cluster twice: for an account with records, and for one without.
-//! Until the order is cleared, the court must get the same calls and the same letters. That also
+//! Until both committees have approved, the court must get the same calls and the same letters. That also
 //! holds for all that follows a retraction or its undoing.
 
 use std::fs;
@@ -38,6 +38,10 @@ enum Fate {
     Approved,
     /// That order has a period, and its court sends it several times.
     Repeated,
+    /// The order is ordinary. One reviewer objects, the panel passes it on, and another refuses.
+    Objected,
+    /// The order is ordinary, and lapses after only one committee has approved it.
+    Lapsed,
 }
 
 struct Case<'a> {
@@ -111,7 +115,9 @@ impl<'a> Case<'a> {
                 "subjects": [name], "kinds": ["ip"], "purpose": "history",
                 "from": iso(now - DAY), "to": iso(now - HOUR),
             });
-        } else {
+        } else if fate == Fate::Lapsed {
+            order["valid_until"] = json!(iso(now + DAY));
+        } else if fate != Fate::Objected {
             findings["protected"] = json!(["journalist"]);
         }
 
@@ -307,12 +313,27 @@ impl<'a> Case<'a> {
             }
         }
 
+        if fate == Fate::Objected {
+            self.settle(&["in-review"])?;
+            self.run("anna", "review refuse", "--code press_or_expression")?;
+        }
+
         self.review(fate)?;
-        self.settle(&[if fate == Fate::Refused {
-            "refused"
-        } else {
+        self.settle(&[if fate == Fate::Approved {
             "no-data"
+        } else {
+            "refused"
         }])
+    }
+
+    /// Enters an ordinary order, which only the workflow committee approves.
+    fn leave_undecided(&mut self) -> Result<()> {
+        self.enter_signed(Fate::Lapsed)?;
+        self.settle(&["in-review"])?;
+        for person in ["anna", "ben"] {
+            self.run(person, "review approve", "--checklist answers.txt")?;
+        }
+        self.settle(&["in-review"])
     }
 
     /// Has the rights panel pass the order on, and the reviewers decide.
@@ -323,15 +344,17 @@ impl<'a> Case<'a> {
         }
 
         self.settle(&["in-review"])?;
-        if fate == Fate::Refused {
-            for person in ["anna", "ben"] {
-                self.run(person, "review refuse", "--code press_or_expression")?;
-            }
-            return Ok(());
-        }
-
-        for person in ["anna", "ben", "dora", "emil"] {
-            self.run(person, "review approve", "--checklist answers.txt")?;
+        let refuse = ("review refuse", "--code press_or_expression");
+        let (people, (command, options)) = match fate {
+            Fate::Refused => (&["anna", "ben"][..], refuse),
+            Fate::Objected => (&["ben"][..], refuse),
+            _ => (
+                &["anna", "ben", "dora", "emil"][..],
+                ("review approve", "--checklist answers.txt"),
+            ),
+        };
+        for person in people {
+            self.run(person, command, options)?;
         }
 
         Ok(())
@@ -513,6 +536,11 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
     fs::write(cluster.path("answers.txt"), String::from_iter(answers))?;
     let with_true = "person41";
     store(cluster, with_true, 41)?;
+    let mut lapsing = ["person51", "person52"].map(|name| Case::new(cluster, Way::Commands, name));
+    store(cluster, &lapsing[0].name, 51)?;
+    step_together(&mut lapsing, &["in-review"; 2], |case| {
+        case.leave_undecided()
+    })?;
     compare_mail(cluster)?;
 
     let ways = [Way::Commands, Way::Api, Way::Console];
@@ -532,7 +560,9 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
     };
 
     for way in ways {
-        for fate in [Fate::Doubtful, Fate::Refused] {
+        // The console's orders are all about a journalist.
+        let ordinary = (way != Way::Console).then_some(Fate::Objected);
+        for fate in [Fate::Doubtful, Fate::Refused].into_iter().chain(ordinary) {
             let with = play(way, fate, true)?;
             let without = play(way, fate, false)?;
             ensure!(with == without, "{way:?}, {fate:?}:\n{with:?}\n{without:?}");
@@ -547,5 +577,7 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
         );
     }
 
-    compare_repetitions(cluster, with_true)
+    // This moves the clock by a week.
+    compare_repetitions(cluster, with_true)?;
+    step_together(&mut lapsing, &["lapsed"], |case| case.settle(&["lapsed"]))
 }

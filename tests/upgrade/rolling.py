@@ -118,7 +118,7 @@ class Upgrade:
 
     def deny_with_both(self):
         for office in self.old, self.new:
-            office.deny()
+            office.deny(*office.enter_empty())
 
     def make_leader(self, vault):
         for jurisdiction in "FR", "DE":
@@ -144,10 +144,14 @@ class Upgrade:
         self.old.call("operator-1", "operator", "replicas", "check")
 
     def upgrade_everything(self):
+        # Approvers of 1.7.0 cannot clear a denial, so these wait until the approvers are upgraded.
+        denials = []
         for services in VAULTS, APPROVERS[:2], APPROVERS[2:]:
             self.replace(services, self.new)
             self.old.disclose(PROBE_ACCOUNT)
-            self.deny_with_both()
+            denials += [(office, office.enter_empty()) for office in (self.old, self.new)]
+        for office, entered in denials:
+            office.deny(*entered)
         self.hold_and_erase(self.old, "late")
         self.replace(["edge-1", "intake-1"], self.new)
         # Let the backend store some records through the new edge.

@@ -182,11 +182,18 @@ class Office:
         self.approve(request)
         self.open_and_compare(request)
 
-    def deny(self):
-        """Enters a signed order about an account without records, and requires its letter."""
-        account = "de-unknown"
+    def enter_empty(self):
+        """Enters a signed order about an account without records, and has it approved if the vaults ask for that."""
+        account = f"de-unknown-{next(self.references)}"
         order = self.sign_order(account, ["phone"], "identify")
         request = self.enter_order(account, order)
+        self.wait_for_state(request, "no-data", "in-review")
+        if self.state(request) == "in-review":
+            self.approve(request)
+        return request, order
+
+    def deny(self, request, order):
+        """Requires the letter about an order without records."""
         self.wait_for_state(request, "no-data")
         letter = self.call("intake-1", "request", "letter", *self.arguments(request), "--order", order, "--language", "en")["letter"]
         require(NO_DATA in letter, f"the letter about {request} denies no records: {letter}")

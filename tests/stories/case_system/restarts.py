@@ -189,7 +189,9 @@ def refusal(work: Path) -> None:
 def no_data(work: Path) -> None:
     with Order(work, "empty-1", ["nobody"]) as order:
         order.check_waits()
-        order.vouch("DE")
+        request = order.vouch("DE")["DE"]
+        order.check_waits()
+        decide(request, ["anna", "ben", "dora", "emil"], "approve", "--checklist", CONFIG / "example-answers.txt")
         answer = order.finish([], "DE")
     letter = (answer / "letter.txt").read_text(encoding="utf-8")
     assert "empty-1" in letter and "Anordnung: keine Daten" in letter, letter

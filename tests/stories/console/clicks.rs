@@ -79,7 +79,7 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
 async fn orders_in_two_jurisdictions_take_few_clicks() -> anyhow::Result<()> {
     let mut team = Team::start(&["--search-abroad"]).await?;
     let mut orders = [
-        (Order::for_user_abroad(), 37),
+        (Order::for_user_abroad(), 45),
         (Order::by_phone_number(2), 72),
     ];
     for (order, _) in &mut orders {
@@ -206,7 +206,7 @@ impl Team {
     }
 
     /// Enters the `count` requests that the clerk's page offers, and has all six people sign each.
-    /// For a user abroad, the page also offers the lead, which only the clerk and the caller sign.
+    /// For a user abroad, the page also offers the lead, which has no records.
     async fn enter_and_approve(&mut self, order: &Order, count: usize) -> anyhow::Result<()> {
         self.leave_by(ENTER_FILE).await?;
         let requests = self.browser.script(ADDRESSES, json!([ENTERED])).await?;
@@ -230,20 +230,19 @@ impl Team {
             self.sign(1).await?;
         }
 
-        let (lead, requests): (Vec<_>, Vec<_>) = requests
-            .into_iter()
-            .partition(|address| order.is_abroad() && address.contains("/requests/DE/"));
-        self.wait_until(&lead, RequestState::NoData).await?;
         self.wait_until(&requests, RequestState::InReview).await?;
-
         for reviewer in REVIEWERS {
             self.open_case(reviewer, order).await?;
-            for _ in 0..count {
+            for _ in 0..entered {
                 self.judge().await?;
                 self.sign(1).await?;
             }
         }
 
+        let (lead, requests): (Vec<_>, Vec<_>) = requests
+            .into_iter()
+            .partition(|address| order.is_abroad() && address.contains("/requests/DE/"));
+        self.wait_until(&lead, RequestState::NoData).await?;
         self.wait_until(&requests, RequestState::Disclosed).await
     }
 

@@ -7,13 +7,16 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use bailiwick_api::desk::OrderPackage;
 use bailiwick_casework::entry::sign_order;
+use bailiwick_casework::profile::Profile;
+use bailiwick_commands::{connect, lookup};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::console::example;
-use bailiwick_devcluster::layout::{CLERK, JURISDICTIONS, Layout};
+use bailiwick_devcluster::layout::{CLERK, INTAKE, JURISDICTIONS, Layout};
 use bailiwick_devcluster::people::officer;
 use bailiwick_tests::development::Development;
 use bailiwick_tests::eventually;
 use bailiwick_tests::pages::repository;
+use bailiwick_types::RequestState;
 use serde_json::json;
 
 use super::{
@@ -177,6 +180,7 @@ impl Story<'_> {
 
         self.use_by_keys(ENTER_FILE).await?;
         let request = self.address(REQUEST).await?;
+        approve(layout, &request).await?;
         self.wait_for(&request, WRITE).await?;
         self.inspect("request without records").await?;
         self.use_by_keys(WRITE).await?;
@@ -232,6 +236,19 @@ impl Story<'_> {
         }
         Ok(())
     }
+}
+
+/// Has both committees approve the German request at this URL.
+async fn approve(layout: &Layout, address: &str) -> anyhow::Result<()> {
+    let cluster = connect::cluster(&Profile::load(&layout.profile(INTAKE))?)?;
+    let id = address.rsplit('/').next().context("a request's id")?;
+    let view = eventually("the review", PATIENCE, || async {
+        let view = lookup::read(&cluster, "DE".parse()?, id.parse()?).await?;
+        Ok((view.state == RequestState::InReview).then_some(view))
+    })
+    .await?;
+    example::approve(layout, &view).await?;
+    Ok(())
 }
 
 /// Writes a court's signed order about an account that has no records, and returns its path.

@@ -28,6 +28,7 @@ for call in (
     __import__(f"{default.__name__}.{call}")
 
 DEV = pathlib.Path(os.environ["DEV"])
+ANSWERS = str(pathlib.Path(__file__).parents[3] / "config/example-answers.txt")
 DOCUMENT = json.loads(pathlib.Path("desk.json").read_text())
 for described in DOCUMENT["components"]["schemas"].values():
     if "properties" in described:
@@ -175,6 +176,10 @@ def an_order_without_records() -> None:
     wait(first.id, "the clerk to enter the order again with complete findings")
     entered = enter(arrival, order, clerk="chloe")
     vouch(entered.id)
+    wait(entered.id, "in-review")
+    for reviewer in ["anna", "ben", "dora", "emil"]:
+        approved = command(reviewer, "review", "approve", entered.id, "--jurisdiction", "DE", "--checklist", ANSWERS, "--yes")
+        assert approved.returncode == 0, approved.stderr
     wait(entered.id, "no-data")
     default.settle_missing_parts.sync(arrival, client=desk, body=models.MissingChoice(leave_out=[]))
     assert "nobody" in default.read_order_case.sync(arrival, client=desk).outline

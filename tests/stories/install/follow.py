@@ -429,16 +429,28 @@ def check_owners(host):
                 require(path.lstat().st_uid == USERS["bailiwick"], f"root has left {path}")
 
 
-def check_lost_record(clerk, subject):
-    """Checks that neither the clerk nor the court is simply told that a lost record never existed."""
-    enter = order_steps(subject, "2027/5")[0].command
-    COURT.deliver(enter, clerk.path(clerk.home))
-    code, output = clerk.run(enter)
+def deny(reader, subject, reference):
+    """Takes an order without records through its review. Returns the order's file, and what its entry printed."""
+    clerk = reader.hosts["mila"]
+    enter, watch, approve, *_ = order_steps(subject, reference)
+    COURT.deliver(enter.command, clerk.path(clerk.home))
+    code, output = clerk.run(enter.command)
     print(output, end="")
-    require(code == 0 and "no-data" in output and re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
+    require(code == 0, f"{reference} was not entered: {output}")
+    reader.follow(watch)
+    reader.follow(approve)
+    wait_for(lambda: "no-data" in clerk.run(f"bailiwick request show {reference}")[1], f"{reference} is not denied")
+    return order_file(enter.command), output
+
+
+def check_lost_record(reader, subject):
+    """Checks that neither the clerk nor the court is simply told that a lost record never existed."""
+    clerk = reader.hosts["mila"]
+    order, output = deny(reader, subject, "2027/5")
+    require(re.search("^may be lost in .*FR", output, re.M), "the clerk is not warned")
     code, output = clerk.run(f"bailiwick record list --subject {subject[0]} --jurisdiction FR --case routine")
     require(code == 0 and "FR may have lost records" in " ".join(output.split()), f"the list does not mention the loss: {output}")
-    code, output = clerk.run(f"bailiwick request letter 2027/5 --order {order_file(enter)} --language en")
+    code, output = clerk.run(f"bailiwick request letter 2027/5 --order {order} --language en")
     print(output, end="")
     require(code == 0 and "we may have lost data" in " ".join(output.split()), "the letter does not mention the loss")
 
@@ -505,7 +517,7 @@ def destroy_and_restore(hosts, reader, bucket, backend):
     require(0 < kept < len(stored), f"{kept} of {len(stored)} records were restored")
     for step in order_steps(backend.subject(kept - 1), "2027/4"):
         reader.follow(step)
-    check_lost_record(hosts["mila"], backend.subject(kept))
+    check_lost_record(reader, backend.subject(kept))
     lost_seconds = lost_at - stored[kept - 1]
     print(f"the restore took {restored_at - lost_at:.0f} s, kept {kept} of {len(stored)} records, and lost {lost_seconds:.0f} s")
     require(lost_seconds <= 300, "more than five minutes were lost")

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 
 import follow
-from follow import COURT, Host, Reader, Step, order_steps, read_guide, require, wait_for
+from follow import Host, Reader, Step, read_guide, require, wait_for
 
 PAGE = "operators/lost-quorum.md"
 LOST = ["legal-3", "legal-4"]
@@ -106,11 +106,9 @@ def replace_all_machines(hosts: dict[str, Host]) -> Reader:
     return Reader(hosts)
 
 
-def letter_without_records(clerk: Host, account: str, reference: str) -> str:
-    enter = order_steps((account, ""), reference)[0].command
-    COURT.deliver(enter, clerk.path(clerk.home))
-    require("no-data" in said(clerk, enter), f"the new cluster has records of {account}")
-    return said(clerk, f"bailiwick request letter {reference} --order {follow.order_file(enter)} --language en")
+def letter_without_records(reader: Reader, account: str, reference: str) -> str:
+    order, _ = follow.deny(reader, (account, ""), reference)
+    return said(reader.hosts["mila"], f"bailiwick request letter {reference} --order {order} --language en")
 
 
 def check_corrections(hosts: dict[str, Host]) -> None:
@@ -125,12 +123,13 @@ def check_corrections(hosts: dict[str, Host]) -> None:
     wait_for(lambda: entry in said(hosts["olga"], "bailiwick log tail FR"), "the log lacks the correction")
 
 
-def check_withdrawal(hosts: dict[str, Host]) -> None:
+def check_withdrawal(reader: Reader) -> None:
     """Withdraws the declaration. Letters keep their sentence until both operators have done so."""
+    hosts = reader.hosts
     command = "bailiwick operator lost --withdraw"
     for operator, state, reference in [("olga", "waiting", "2027/4"), ("omar", "withdrawn", "2027/5")]:
         require(f"state {state}" in said(hosts[operator], command), f"the withdrawal by {operator} is not {state}")
-        letter = letter_without_records(hosts["mila"], "nobody", reference)
+        letter = letter_without_records(reader, "nobody", reference)
         require("Dear" in letter, f"this is no letter: {letter}")
         require(bool(re.search(SENTENCE, letter)) == (state == "waiting"), f"the withdrawal is {state}, but: {letter}")
 
@@ -157,7 +156,7 @@ def main(hosts: dict[str, Host]) -> None:
     check_corrections(hosts)
 
     # Only the first account had a record in the old cluster.
-    letters = [letter_without_records(hosts["mila"], *order) for order in [(ALICE[0], "2027/2"), ("nobody", "2027/3")]]
+    letters = [letter_without_records(reader, *order) for order in [(ALICE[0], "2027/2"), ("nobody", "2027/3")]]
     sentences = [re.findall(SENTENCE, letter) for letter in letters]
     require(sentences[0] and sentences[0] == sentences[1], f"the letters say {sentences}")
     require("between 2026-12-02 08:00" in sentences[0][0], f"the letters lack the corrected time: {sentences}")
@@ -166,7 +165,7 @@ def main(hosts: dict[str, Host]) -> None:
     follow_steps(reader, whole_path[2:])
     run(reader, "olga", "bailiwick status --check")
     print("== the new cluster has answered the open order")
-    check_withdrawal(hosts)
+    check_withdrawal(reader)
 
 
 if __name__ == "__main__":

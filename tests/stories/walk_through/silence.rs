@@ -8,13 +8,14 @@ use bailiwick_answer::pdf::text_of;
 use bailiwick_casework::gate::Statement;
 use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::intake::read_request;
+use bailiwick_devcluster::console::example;
 use bailiwick_devcluster::layout::{BACKEND, INTAKE, RECIPIENT};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_tests::desk::start_desk;
 use bailiwick_tests::https::HttpsClient;
 use bailiwick_tests::{Running, eventually, failed, ip, phone};
 use bailiwick_transport::ExpectedPeer;
-use bailiwick_types::{PeerRole, RequestId};
+use bailiwick_types::{PeerRole, RequestId, RequestState};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 
@@ -205,7 +206,8 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     );
     ensure!(unknown.outline().await?.missing().count() == 1);
     ensure!(first["count"] == 1, "{first}");
-    ensure!(second["state"] == "no-data", "{second}");
+    deny(cluster, &second["id"]).await?;
+    deny(cluster, &third["id"]).await?;
 
     let empty = tokio::sync::Mutex::new(empty);
     let denial = eventually("the approvers to read the order", PATIENCE, || async {
@@ -337,7 +339,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     for generation in 1..=2 {
         let line = format!("{SEARCH} --jurisdiction DE --generation {generation}");
         let entered = case.types(INTAKE, &line).await?;
-        ensure!(entered["state"] == "no-data", "{entered}");
+        deny(cluster, &entered["request"]).await?;
         let id = entered["request"].as_str().context("an id")?.parse()?;
         ensure!(view(cluster, id).await?.request.generation == generation);
     }
@@ -364,6 +366,24 @@ async fn view(cluster: &Running, id: RequestId) -> anyhow::Result<RequestView> {
     Ok(read_request(&reach, "DE".parse()?, id).await?)
 }
 
+/// Has both committees approve a German request, which must then end without records.
+async fn deny(cluster: &Running, id: &Value) -> anyhow::Result<()> {
+    let id: RequestId = id.as_str().context("an id")?.parse()?;
+    let reaches = |state: RequestState| {
+        eventually(state.as_str(), PATIENCE, move || async move {
+            let view = view(cluster, id).await?;
+            ensure!(view.state == state, "{}: {:?}", view.state, view.case);
+            Ok(Some(view))
+        })
+    };
+
+    let view = reaches(RequestState::InReview).await?;
+    example::approve(&cluster.stage.layout, &view)
+        .await
+        .map_err(failed)?;
+    reaches(RequestState::NoData).await.map(drop)
+}
+
 /// Neither the desk nor a command denies a number that the US has, unless that part is left out on
 /// purpose.
 async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
@@ -377,7 +397,7 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     );
 
     let entered = abroad.enter("DE").await?;
-    ensure!(entered["state"] == "no-data", "{entered}");
+    self::deny(cluster, &entered["id"]).await?;
     for command in [deny.to_owned(), format!("{deny} 2026/193")] {
         let said = abroad.case.tries(INTAKE, &command).await?;
         ensure!(

@@ -120,6 +120,7 @@ pub(super) async fn again_after_a_wrong_denial(cluster: &Running) -> anyhow::Res
     let order = order_for_logins("2026/417", &["too-short"])?;
     let case = signed(cluster, "2026/417", &order).await?;
     let wrong = enter(&case, &format!("--from {}", inside(window(), 50))).await?;
+    approve(&case, &wrong).await?;
     let show = format!("request show {wrong}");
     case.sees(INTAKE, &show, "state", "no-data").await?;
 
@@ -250,7 +251,7 @@ pub(super) async fn no_last_address(cluster: &Running) -> anyhow::Result<()> {
         "subjects": ["never-seen"], "kinds": ["ip"], "purpose": "identify", "last_address": true,
     });
     let case = signed(cluster, "2026/416", &order).await?;
-    enter(&case, "").await?;
+    approve(&case, &enter(&case, "").await?).await?;
 
     let reservation = "could not ask our own systems in FR";
     let letter = "request letter 2026/416 --order order-signed.json --language en";

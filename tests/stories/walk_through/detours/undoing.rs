@@ -74,8 +74,8 @@ pub(crate) async fn of_a_retraction(cluster: &Running) -> anyhow::Result<()> {
     let said = case.fails(RECIPIENT, &format!("{open} second")).await?;
     let empty = enter(&case, &advised_option(&said, "--generation")?).await?;
     let show = format!("request show {empty}");
-    case.sees(INTAKE, &show, "assessed by", "workflow").await?;
-    ensure!(case.types(INTAKE, &show).await?["state"] == "no-data");
+    approve(&case, &empty).await?;
+    case.sees(INTAKE, &show, "state", "no-data").await?;
 
     let said = case
         .fails("ben", &decide("retraction refuse", &undone))
