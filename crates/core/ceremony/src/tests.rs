@@ -825,3 +825,27 @@ fn a_bundle_from_a_wrong_clock_is_refused_and_the_next_one_repairs_it() {
         assert_eq!(list.iter_revoked_certificates().count(), 1);
     }
 }
+
+/// An order can need a search and a request, each with two spellings of every subject.
+#[test]
+fn the_default_budgets_fit_the_largest_order_of_the_sample_policies() {
+    let settings: toml::Table = crate::trust::DEFAULT_SETTINGS.parse().unwrap();
+    let budget = |key: &str| settings["budget"]["orders"][key].as_integer().unwrap();
+    let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../config/policies");
+    let subjects = |file: std::path::PathBuf| {
+        let text = std::fs::read_to_string(file).unwrap();
+        let policy: toml::Table = text.parse().unwrap();
+        policy["limits"]["max_subjects"].as_integer().unwrap()
+    };
+
+    let largest = std::fs::read_dir(samples)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .filter(|file| file.extension().is_some_and(|end| end == "toml"))
+        .map(subjects)
+        .max();
+    for party in ["officer", "authority"] {
+        assert!(budget(&format!("requests_per_{party}_day")) >= 2);
+        assert!(budget(&format!("subjects_per_{party}_day")) >= 4 * largest.unwrap());
+    }
+}
