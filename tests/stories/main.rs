@@ -27,6 +27,8 @@ mod diagnosis;
 mod drill;
 #[cfg(feature = "tools")]
 mod edge_memory;
+#[cfg(feature = "tools")]
+mod europe;
 mod formats;
 #[cfg(feature = "tools")]
 mod generated_clients;
