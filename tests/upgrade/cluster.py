@@ -132,13 +132,13 @@ class Cluster:
         except ValueError:
             return result.stdout
 
-    def put_records(self, records):
-        """Sends records to the edge, and returns a result for each, or None if the edge did not answer."""
+    def put_records(self, records, path="/v1/records"):
+        """Sends records or endings to the edge, and returns a result for each, or None if the edge did not answer."""
         tls = self.data / "tls"
         context = ssl.create_default_context(cafile=tls / "authority.pem")
         context.load_cert_chain(tls / "backend-1.pem", tls / "backend-1.key")
         connection = http.client.HTTPSConnection("127.0.0.1", self.first_port, context=context, timeout=90)
-        status, body = exchange(connection, "POST", "/v1/records", json.dumps({"records": records}))
+        status, body = exchange(connection, "POST", path, json.dumps({"records": records}))
         if status is None or status == 429 or status >= 500:
             return None
         require(status < 300, f"the edge answered {status}: {body}")

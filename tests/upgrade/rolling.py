@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Upgrades a filled cluster from the previous release, one service at a time, as docs/upgrading.md describes.
 
-A backend stores records all the while. The upgrade is undone halfway and then completed, and requests with and without
+A backend stores records all the while, also without ids, and ends numbers by their digits. The upgrade is undone halfway and then completed, and requests with and without
 records are answered in each mixed state. At the end, every acknowledged record must open with the content that was sent, open requests must go
 on, holds must stand, and erased accounts must be empty. A second, smaller cluster is then upgraded while both
 organisations publish their bundles. A failure keeps the cluster's folder, with its logs.
@@ -48,6 +48,10 @@ class Upgrade:
         self.erased_accounts = []
         self.requests = {}
         self.search_order = None
+        # A number that the previous edge stores without an id, and that the new one is told to end.
+        self.unended_number = None
+        # For each account whose number was ended by its digits, the field that must state that end, and its time.
+        self.ends = {}
         questions = (samples / "checklist.txt").read_text().splitlines()
         (cluster.folder / "answers.txt").write_text("".join(f"{question} Yes.\n" for question in questions))
 
@@ -80,7 +84,12 @@ class Upgrade:
         self.backend.fill(PROBE_ACCOUNT, SMALL_ACCOUNT_RECORDS)
         phone = {"number": SEARCHED_NUMBER, "confirmed_at": timestamp(time.time() - 2 * HOUR)}
         self.backend.store([{"account": "de-searched", "residence": "DE", "phone": phone}])
+        self.end_by_digits(self.backend.store_number("fr-plain-before"), "until")
+        self.unended_number = self.backend.store_number("fr-plain-across")
         report("The previous release has stored the records.")
+
+    def end_by_digits(self, record, field):
+        self.ends[record["account"]] = field, self.backend.end_by_digits(record)
 
     def leave_work_open(self):
         office, requests = self.old, self.requests
@@ -153,7 +162,11 @@ class Upgrade:
         for office, entered in denials:
             office.deny(*entered)
         self.hold_and_erase(self.old, "late")
+        self.end_by_digits(self.backend.store_number("fr-plain-late"), "until")
         self.replace(["edge-1", "intake-1"], self.new)
+        # The new edge passes no digits on, so the vaults cannot tell which number has ended.
+        for record in self.unended_number, self.backend.store_number("fr-plain-after"):
+            self.end_by_digits(record, "doubtful_end")
         # Let the backend store some records through the new edge.
         time.sleep(3)
 
@@ -177,7 +190,10 @@ class Upgrade:
             require(not office.has_records(account), f"{account} has records again")
         accounts = sorted(self.backend.acknowledged.keys() - self.erased_accounts)
         for account in accounts:
-            office.disclose(account)
+            records = office.disclose(account)
+            if account in self.ends:
+                field, ended_at = self.ends[account]
+                require([record.get(field) for record in records] == [ended_at], f"{field} is not {ended_at}: {records}")
         office.call("operator-1", "operator", "replicas", "check")
         for auditor in self.old, self.new:
             for jurisdiction in AUTHORITIES:

@@ -31,6 +31,11 @@ def jurisdiction_of(account):
     return account[:2].upper()
 
 
+def has_ids(account):
+    """The other accounts' backend leaves ids out, as 1.7.0 allows. Its edge derives them from the values."""
+    return "-plain" not in account
+
+
 def in_jurisdiction(account):
     return "--jurisdiction", jurisdiction_of(account)
 
@@ -48,7 +53,9 @@ class Backend:
     def invent(self, account, seconds, has_phone=False):
         serial = next(self.serial_numbers)
         # Only its id lets an edge recognise a retry, also one that reaches the other release.
-        record = {"id": str(uuid.uuid4()), "account": account, "residence": jurisdiction_of(account)}
+        record = {"account": account, "residence": jurisdiction_of(account)}
+        if has_ids(account):
+            record["id"] = str(uuid.uuid4())
         if has_phone:
             number = f"{PHONE_PREFIXES[record['residence']]}{serial % 97:02}"
             return record | {"phone": {"number": number, "confirmed_at": timestamp(seconds)}}
@@ -78,12 +85,30 @@ class Backend:
 
         wait_for("the edge to acknowledge records", send_pending)
 
+    def store_number(self, account):
+        record = self.invent(account, this_minute() - 3 * HOUR, has_phone=True)
+        self.store([record])
+        return record
+
+    def end_by_digits(self, record):
+        """Ends a record's number by naming only its digits, and returns the time of the end."""
+        ending = {"account": record["account"], "residence": record["residence"], "number": record["phone"]["number"],
+                  "ended_at": timestamp(this_minute() - 2 * HOUR)}
+
+        def send():
+            results = self.cluster.put_records([ending], "/v1/endings") or [{"status": "unknown"}]
+            require(results[0]["status"] != "refused", f"the edge refused {ending}: {results}")
+            return results[0]["status"] != "unknown"
+
+        wait_for("the edge to acknowledge an ending", send)
+        return ending["ended_at"]
+
     def keep_storing(self, stop):
         """Stores a few records in every jurisdiction twice a second, until the event `stop` is set."""
         while not stop.wait(0.5):
             start = time.monotonic()
             # A request's period ends at a whole minute, and the last request must cover these records.
-            self.store([self.invent(f"{name.lower()}-live", time.time() - 120) for name in AUTHORITIES for _ in range(2)])
+            self.store([self.invent(f"{name.lower()}-{kind}", time.time() - 120) for name in AUTHORITIES for kind in ("live", "plain")])
             self.longest_wait_seconds = max(self.longest_wait_seconds, time.monotonic() - start)
 
 
@@ -163,7 +188,7 @@ class Office:
             self.call(reviewer, "review", "refuse", *self.arguments(request), "--code", "overbroad", "--yes")
 
     def open_and_compare(self, request):
-        """Opens an approved request, and requires exactly the acknowledged records of its account."""
+        """Opens an approved request, requires exactly the acknowledged records of its account, and returns them."""
         request_id, account = request
         self.wait_for_state(request, "held-for-authority", "disclosed")
         if self.state(request) == "held-for-authority":
@@ -171,16 +196,20 @@ class Office:
                 self.call(reviewer, "request", "state", request_id, "enforcing-cleared", *in_jurisdiction(account), "--yes")
         file = self.cluster.folder / f"{request_id}.ndjson"
         self.call("desk-1", "disclose", "open", *self.arguments(request), "--out", file, "--wait-seconds", 120)
-        lines = map(json.loads, file.read_text().splitlines())
+        lines = [json.loads(line) for line in file.read_text().splitlines()]
         opened = sorted((line["record"], (line["value"], line.get("port"), line["at"])) for line in lines)
         expected = sorted(self.backend.acknowledged[account].items())
+        if not has_ids(account):
+            # A retry without an id can store a copy, whose first id the backend has never learnt.
+            opened, expected = ({content for _, content in records} for records in (opened, expected))
         require(opened == expected, f"{account} has {len(expected)} records, {len(opened)} were opened, and "
                                     f"{len(set(opened) & set(expected))} are the same; see {file}")
+        return lines
 
     def disclose(self, account):
         request = self.enter(account)
         self.approve(request)
-        self.open_and_compare(request)
+        return self.open_and_compare(request)
 
     def enter_empty(self):
         """Enters a signed order about an account without records, and has it approved if the vaults ask for that."""
