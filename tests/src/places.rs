@@ -1,11 +1,11 @@
 //! Limits how many stories (end-to-end tests) run a cluster at the same time.
 //!
 //! Each test has a thread of its own, and keeps its place until that thread ends. A story takes a
-//! place when it asks for ports or for a shared cluster, so only a story that measures time has to
-//! do anything: it calls [`take_all`] first. Stories get their places in the order in which they
-//! asked.
+//! place when it asks for ports or for a shared cluster, so most have nothing to do. A story that
+//! measures time calls [`take_all`] first, and one with a browser calls [`take_browser`]. Stories
+//! get their places in the order in which they asked.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::io::Write;
 use std::sync::LazyLock;
 use std::time::Instant;
@@ -29,7 +29,11 @@ static COUNT: LazyLock<u32> = LazyLock::new(|| {
 });
 static PLACES: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(*COUNT as usize));
 
+/// The turns for stories with a browser, which get a third of the places.
+static BROWSERS: LazyLock<Semaphore> = LazyLock::new(|| Semaphore::new(max_browsers() as usize));
+
 thread_local! {
+    static BROWSER: OnceCell<Option<SemaphorePermit<'static>>> = const { OnceCell::new() };
     static TAKEN: RefCell<Option<Taken>> = const { RefCell::new(None) };
 }
 
@@ -66,6 +70,28 @@ pub fn take_all() {
     take(*COUNT);
 }
 
+/// Blocks until this test may run a browser, and then until it has a place. Call it before
+/// anything else takes a place, which would stay unused during the wait.
+///
+/// Such a story keeps a processor busy, whereas most others mainly wait. Several at once slow each
+/// other down, and their clusters and reloading pages use the processors for that much longer.
+pub fn take_browser() {
+    BROWSER.with(|turn| {
+        turn.get_or_init(|| acquire(&BROWSERS, 1));
+    });
+    take_one();
+}
+
+fn max_browsers() -> u32 {
+    COUNT.div_ceil(3)
+}
+
+fn acquire(semaphore: &'static Semaphore, count: u32) -> Option<SemaphorePermit<'static>> {
+    // The thread may be inside a Tokio task, whose budget must not make this future yield.
+    let permits = tokio::task::unconstrained(semaphore.acquire_many(count));
+    futures::executor::block_on(permits).ok()
+}
+
 fn take(count: u32) {
     TAKEN.with_borrow_mut(|taken| {
         if taken
@@ -79,18 +105,14 @@ fn take(count: u32) {
         // each other.
         *taken = None;
 
-        // The thread may be inside a Tokio task, whose budget must not make this future yield.
-        let places = tokio::task::unconstrained(PLACES.acquire_many(count));
-        *taken = futures::executor::block_on(places)
-            .ok()
-            .map(|places| Taken {
-                places,
-                story: std::thread::current()
-                    .name()
-                    .unwrap_or("a thread")
-                    .to_owned(),
-                since: Instant::now(),
-            });
+        *taken = acquire(&PLACES, count).map(|places| Taken {
+            places,
+            story: std::thread::current()
+                .name()
+                .unwrap_or("a thread")
+                .to_owned(),
+            since: Instant::now(),
+        });
     });
 }
 
@@ -123,5 +145,26 @@ mod tests {
             }
         });
         assert!(most.into_inner() <= *COUNT);
+    }
+
+    #[test]
+    fn stories_with_a_browser_take_turns() {
+        let running = AtomicU32::new(0);
+        let story = || {
+            take_browser();
+            // A second call must not wait for the test's own turn.
+            take_browser();
+
+            let count = running.fetch_add(1, Ordering::SeqCst) + 1;
+            std::thread::sleep(Duration::from_millis(50));
+            running.fetch_sub(1, Ordering::SeqCst);
+            assert!(count <= max_browsers(), "{count} ran at once");
+        };
+
+        std::thread::scope(|scope| {
+            for _ in 0..*COUNT * 2 {
+                scope.spawn(story);
+            }
+        });
     }
 }

@@ -168,6 +168,7 @@ async fn in_a_browser(
     variables: &[(&str, &str)],
     tell: impl AsyncFnOnce(&mut Story<'_>, &Development) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
+    bailiwick_tests::places::take_browser();
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
     let (cluster, browser) =
         tokio::try_join!(Development::start_with(binary, variables), Browser::start())?;

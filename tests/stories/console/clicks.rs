@@ -103,6 +103,7 @@ struct Team {
 impl Team {
     /// Starts a development cluster with these options, and signs everybody in.
     async fn start(options: &[&str]) -> anyhow::Result<Self> {
+        bailiwick_tests::places::take_browser();
         let binary = env!("CARGO_BIN_EXE_bailiwick-process");
         let cluster = Development::start_with_options(binary, options, &[]).await?;
         let browser = Browser::start().await?;
