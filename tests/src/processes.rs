@@ -85,7 +85,16 @@ pub struct Pause {
 }
 
 impl Drop for Pause {
+    #[expect(clippy::print_stderr, reason = "it explains why the test has failed")]
     fn drop(&mut self) {
+        if matches!(is_stopped(self.process), Ok(false)) {
+            eprintln!(
+                "process {} was resumed during its pause, which Linux does if the script that \
+                 started the tests exits before them: wait for the tests, or start them with setsid",
+                self.process
+            );
+        }
+
         // An error means that the process has exited, and then it needs no signal.
         let _ = signal("-CONT", self.process);
     }
