@@ -61,7 +61,8 @@ impl EntryPlaces {
         let refusing = refusing_places(desk.policies.values().map(|file| &file.policy), view);
         let mut served = Vec::new();
         for jurisdiction in desk.custodies.keys() {
-            if desk.home_shard(*jurisdiction).await.is_ok() {
+            // In doubt, the order waits for the jurisdiction, which may be new and have records.
+            if desk.is_served(*jurisdiction).await.unwrap_or(true) {
                 served.push(*jurisdiction);
             }
         }

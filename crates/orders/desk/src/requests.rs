@@ -36,17 +36,22 @@ impl Desk {
     /// Returns a jurisdiction's home shard, or an error if the cluster does not have the
     /// jurisdiction. Without this check, a call would wait until its deadline.
     pub(super) async fn home_shard(&self, jurisdiction: Jurisdiction) -> Result<ShardId, Problem> {
-        if !self.served.load().contains(&jurisdiction) {
-            let served = self.cluster.describe().await?.jurisdictions();
-            self.served.store(Arc::new(served.into_iter().collect()));
-        }
-        if self.served.load().contains(&jurisdiction) {
+        if self.is_served(jurisdiction).await? {
             Ok(ShardId::home(jurisdiction))
         } else {
             let status = StatusCode::NOT_FOUND;
             let reason = "the cluster has none";
             Err(Problem::new(status, "jurisdiction", "not_served", reason))
         }
+    }
+
+    /// Returns whether the cluster has a jurisdiction, or an error if no vault says so in time.
+    pub(super) async fn is_served(&self, jurisdiction: Jurisdiction) -> Result<bool, Problem> {
+        if !self.served.load().contains(&jurisdiction) {
+            let served = self.cluster.describe().await?.jurisdictions();
+            self.served.store(Arc::new(served.into_iter().collect()));
+        }
+        Ok(self.served.load().contains(&jurisdiction))
     }
 
     /// Returns the policies from which each order's lead follows.
