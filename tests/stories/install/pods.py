@@ -151,7 +151,7 @@ def install(hosts, processes):
             run(f"kubectl create secret generic bailiwick-backup {files}")
             run(f"helm upgrade eu {CHART} {values} --set-file bundle={folder}/provider.bundle")
             restart_all(pods)
-        if "record put" in step.command:
+        if "record import" in step.command:
             wait_for(lambda: all(pod.is_ready(hosts["ops-1"]) for pod in pods), "the pods do not become ready")
         machines = [name for name in step.hosts if name not in names]
         reader.follow(follow.only_codes(step._replace(hosts=machines)))

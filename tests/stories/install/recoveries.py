@@ -125,7 +125,9 @@ def group(cluster: Incidents, _: Traffic) -> None:
     for name in old:
         add_swiss_vault(cluster, name)
     steps = [step._replace(output=[]) for step in read_guide("install.md") if step.section == "Add a jurisdiction"]
-    cluster.follow_steps(renamed(steps[:6], {"--policy": "--region ch --policy", "BE": "CH"}))
+    # Switzerland answers no European orders, so its policy starts from the national sample.
+    national = "/usr/share/bailiwick/config/policies/FR.toml"
+    cluster.follow_steps(renamed(steps[:6], {"--policy": "--region ch --policy", "BE": "CH", "FR.toml": national}))
     # Until the edge has the new bundle, France would keep these records.
     put = "bailiwick record put --account swiss --residence CH --address 9.9.9.9 --at $(date -u +%FT%TZ)"
     wait_for(lambda: "stored in CH" in hosts["backend-1"].run(put)[1], "the edge does not serve CH")
