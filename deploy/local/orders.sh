@@ -48,7 +48,8 @@ as auditor-1 log open DE "$request" --out opened.json
 bailiwick log show opened.json --trust "$DEV/trust.toml"
 
 # Another order names a phone number: a search finds whose it is.
-as backend-1 record put --account account-4713 --residence DE --phone +4915112345699 --at "$(ago 60)"
+printf '%s\n' account,residence,number,since "account-4713,DE,+4915112345699,$(ago 60)" > numbers.csv
+as backend-1 record import numbers.csv --numbers
 sed -e 's/account-4711/+4915112345699/' -e 's/"ip"/"phone"/' -e 's/"history"/"identify"/' -e 's/4711",/4713",/' \
   order.json > number.json
 bailiwick order sign number.json --key "$DEV/keys/officer-amtsgericht-berlin.key" --out number-signed.json
