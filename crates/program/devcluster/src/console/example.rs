@@ -232,6 +232,28 @@ pub(super) fn remember(layout: &Layout, id: RequestId) -> Result<(), Failure> {
     replace(&path, id.to_string().as_bytes()).for_file(&path)
 }
 
+fn mailed_note(layout: &Layout) -> PathBuf {
+    layout.root().join("mailed")
+}
+
+/// Saves the file number of an order that the court has e-mailed, and the time, so that the start
+/// page still follows that order after a restart.
+pub(super) fn remember_mailed(
+    layout: &Layout,
+    reference: &str,
+    at: Timestamp,
+) -> Result<(), Failure> {
+    let path = mailed_note(layout);
+    replace(&path, format!("{} {reference}", at.0).as_bytes()).for_file(&path)
+}
+
+/// Returns what [`remember_mailed`] has saved last.
+pub(super) fn last_mailed(layout: &Layout) -> Option<(String, Timestamp)> {
+    let text = std::fs::read_to_string(mailed_note(layout)).ok()?;
+    let (at, reference) = text.split_once(' ')?;
+    Some((reference.to_owned(), Timestamp(at.parse().ok()?)))
+}
+
 /// Returns the request id that was saved last.
 fn last_saved_id(layout: &Layout) -> Option<RequestId> {
     let id = std::fs::read_to_string(note(layout)).ok()?;

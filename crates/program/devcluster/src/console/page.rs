@@ -176,10 +176,7 @@ pub(super) fn start(around: &Surroundings, progress: &Progress) -> askama::Resul
         stage: Stage::of(progress),
         clerk: CLERK,
         colleague: COLLEAGUE,
-        mailed: progress
-            .mailed
-            .as_ref()
-            .map(|order| order.reference.as_str()),
+        mailed: progress.mailed.as_deref(),
         case: entered.map(|view| case_line(view, progress.is_held_back)),
         reviewers: entered.map_or_else(Vec::new, |view| reviewer_lines(around, view)),
         can_decide: around.can_decide,
@@ -333,7 +330,7 @@ mod tests {
     #[test]
     fn each_step_of_the_story_offers_only_its_own_action() {
         let mailed = Progress {
-            mailed: Some(MailedOrder::new(7, bailiwick_client::now())),
+            mailed: Some(MailedOrder::new(7, bailiwick_client::now()).reference),
             ..Progress::default()
         };
         let mail = "To: post@court.example\nDate: today\n\n--b\nContent-Transfer-Encoding: 8bit\n\nAnbei <7>\n\n--b\n\nUEsD\n";

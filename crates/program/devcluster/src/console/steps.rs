@@ -10,7 +10,6 @@
 
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_types::Timestamp;
 use futures::future::LocalBoxFuture;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -39,8 +38,8 @@ pub(super) enum Act {
 /// The state of the story after an action.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// The order that the court has e-mailed.
-    pub(super) mailed: Option<MailedOrder>,
+    /// The file number of the order that the court has e-mailed.
+    pub(super) mailed: Option<String>,
     /// The clerk's case.
     pub(super) entered: Option<RequestView>,
     /// Whether an unread e-mail holds that case's released records back.
@@ -79,8 +78,6 @@ pub struct Steps<'a> {
     layout: &'a Layout,
     acts: mpsc::Receiver<StepJob>,
     starting: watch::Sender<Option<String>>,
-    /// The order that the court has e-mailed last, and when. Cases from before then are not shown.
-    mailed: Option<(MailedOrder, Timestamp)>,
     /// The last known state of the clerk's case.
     entered: Option<RequestView>,
 }
@@ -94,7 +91,6 @@ impl<'a> Steps<'a> {
             layout,
             acts,
             starting,
-            mailed: None,
             entered: None,
         };
         let asking = StepSender {
@@ -143,7 +139,7 @@ impl<'a> Steps<'a> {
         };
 
         Progress {
-            mailed: self.mailed.as_ref().map(|(order, _)| order.clone()),
+            mailed: example::last_mailed(self.layout).map(|(reference, _)| reference),
             entered: self.entered.clone(),
             is_held_back,
             answer,
@@ -159,7 +155,9 @@ impl<'a> Steps<'a> {
 
         // An earlier version saved the id of an order that no clerk had entered.
         let known = known.filter(|view| view.request.entered_by.as_str() == CLERK);
-        let since = self.mailed.as_ref().map(|(_, at)| *at);
+
+        // Cases from before the court's last e-mail are not shown.
+        let since = example::last_mailed(self.layout).map(|(_, at)| at);
         self.entered = entered::read_newest_case(self.layout, known.as_ref())
             .await?
             .filter(|view| since.is_none_or(|since| view.logged_at >= since));
@@ -172,14 +170,13 @@ impl<'a> Steps<'a> {
         }
     }
 
-    async fn mail(&mut self, is_for_last_address: bool) -> Result<(), Failure> {
+    async fn mail(&self, is_for_last_address: bool) -> Result<(), Failure> {
         let order = MailedOrder {
             is_for_last_address,
             ..example::mailed(self.layout).await?
         };
         mailbox::deliver(self.layout, &order)?;
-        self.mailed = Some((order, bailiwick_client::now()));
-        Ok(())
+        example::remember_mailed(self.layout, &order.reference, bailiwick_client::now())
     }
 
     async fn approve(&mut self) -> Result<(), Failure> {
