@@ -108,7 +108,7 @@ class Generator:
 
     def comparisons(self, case: Case) -> Iterator[Choice]:
         """Yields the answers to "Is it about this order?". The question is folded until the e-mail is in the way."""
-        for mail in self.model.later(case)[: clerk.ASKED_AT_ONCE]:
+        for mail in self.model.later(case, clerk.ASKED_AT_ONCE):
             is_about = clerk.may_be_about(list(mail.mentions), case.row)
             yield (0.2 if case.stage is Stage.ENTERED else 2), ("say_yes" if is_about else "say_no", mail, case)
 

@@ -9,6 +9,7 @@ import collections
 import dataclasses
 import datetime
 import enum
+import itertools
 
 import rule
 from clerk import Mention, Row
@@ -235,9 +236,10 @@ class Model:
         """Returns the e-mails in a case that hold its records back."""
         return [mail for mail in self.mails if case in mail.unread_in]
 
-    def later(self, case: Case) -> list[Mail]:
+    def later(self, case: Case, limit: int | None = None) -> list[Mail]:
         """Returns the e-mails that a case's page shows beside the order. Above a form, those are only changes."""
-        return [mail for mail in self.mails if rule.meets(mail, case) and (case.is_entered or not mail.is_unread)]
+        shown = (mail for mail in self.mails if rule.meets(mail, case) and (case.is_entered or not mail.is_unread))
+        return list(itertools.islice(shown, limit))
 
     def is_held(self, case: Case) -> bool:
         return any(rule.meets(mail, case) for mail in self.mails) or bool(self.unread(case))
