@@ -293,7 +293,7 @@ To store a phone number and read it again, paste this into bash:
 Then answer each reviewer's questions, and open the record:
   for who in {reviewers}; do as $who review approve case-1; done
   as {RECIPIENT} disclose open case-1
-A request opens only once. To try it again, replace case-1 with a new reference.
+With --out FILE, a request opens only once. To try it again, replace case-1 with a new reference.
 
 To try the desk, post $DEV/mail/records.json to /v1/records, and copy $DEV/mail/example.eml
 into $DEV/mail/Maildir/new. The desk's replies appear in $DEV/mail/outbox.
