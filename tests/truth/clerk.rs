@@ -123,11 +123,7 @@ impl Clerk<'_> {
         ];
 
         let is_reached = self.order.place(&request.place).is_ok();
-        let answers: String = CHECKLIST
-            .lines()
-            .map(|question| format!("{question} yes\n"))
-            .collect();
-        let checklist = format!("--checklist {}", self.write("checklist", &answers)?);
+        let checklist = self.checklist_option()?;
         let mut reviewers = vec!["emil", "dora", "ben", "anna"];
 
         let mut awaits_consent = self.is_notified();
@@ -206,9 +202,39 @@ impl Clerk<'_> {
         {
             return self.approve(search);
         }
-        self.state_after(search, &["received", "triage", "incomplete"])?;
-        self.refuse_request(search)?;
-        Ok(false)
+
+        // A refusal by the rights panel would stop the order's further parts.
+        let checklist = self.checklist_option()?;
+        let mut reviewers = vec!["ben", "anna"];
+        loop {
+            let state = self.state_after(search, &["received", "triage", "incomplete"])?;
+            match (state.as_str(), reviewers.last()) {
+                ("refused", None) => return Ok(false),
+                ("escalated", _) => {
+                    for person in ["gina", "hugo"] {
+                        self.run(person, &format!("panel clear {search} {checklist} --yes"))?;
+                    }
+                }
+                ("in-review", Some(person)) => {
+                    if self.review(person, search, "refuse --code overbroad")? {
+                        reviewers.pop();
+                    }
+                }
+                _ => bail!("the search {search} is {state}"),
+            }
+        }
+    }
+
+    /// Writes a yes to every question, and returns the option that names the file.
+    fn checklist_option(&self) -> Result<String> {
+        let answers: String = CHECKLIST
+            .lines()
+            .map(|question| format!("{question} yes\n"))
+            .collect();
+        Ok(format!(
+            "--checklist {}",
+            self.write("checklist", &answers)?
+        ))
     }
 
     fn refuse_request(&self, request: &Request) -> Result<()> {

@@ -81,6 +81,13 @@ pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
     signed(first) == signed(second)
 }
 
+/// Returns whether two requests are in one jurisdiction, and about one of the same subjects.
+pub(crate) fn shares_subject(first: &DisclosureRequest, second: &DisclosureRequest) -> bool {
+    let is_in_second = |subject| second.scope.iter().any(|line| line.subject == subject);
+    first.jurisdiction == second.jurisdiction
+        && first.scope.iter().any(|line| is_in_second(line.subject))
+}
+
 /// Returns whether the rights panel has refused a request, instead of passing it on.
 pub fn is_refused_by_panel(view: &RequestView) -> bool {
     view.state == RequestState::Refused

@@ -24,7 +24,7 @@ use bailiwick_policy::{IntakeFindings, Order, Policy, Reason, RuleId, is_same_re
 use futures::future::BoxFuture;
 
 use super::history::{self, Signers, is_dispute};
-use crate::same_case::others_of_case;
+use crate::same_case::{others_of_case, shares_subject};
 
 /// An order as a clerk has entered it. Only the desk at which that happened can read it.
 #[derive(Clone, Copy)]
@@ -98,7 +98,9 @@ pub fn explain(
     earlier.sort_by_key(|other| other.logged_at);
     let refusals: Vec<EarlierRefusal> = earlier
         .into_iter()
-        .filter(|other| other.logged_at <= view.logged_at && shares_subject(view, other))
+        .filter(|other| {
+            other.logged_at <= view.logged_at && shares_subject(&view.request, &other.request)
+        })
         .filter_map(panel_refusal)
         .collect();
 
@@ -185,14 +187,6 @@ fn reasons_of_rule(
         && ticket.is_some_and(|ticket| ticket.priority == TicketPriority::Emergency);
     let emergency = may_hide_emergency.then_some(RuleId::R21.as_str());
     reason.into_iter().chain(emergency).collect()
-}
-
-fn shares_subject(view: &RequestView, other: &RequestView) -> bool {
-    let theirs = &other.request.scope;
-    view.request
-        .scope
-        .iter()
-        .any(|line| theirs.iter().any(|other| other.subject == line.subject))
 }
 
 /// Describes the panel's refusal of a request. As for rule R25, one vote is enough if the request

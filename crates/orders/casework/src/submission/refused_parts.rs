@@ -1,8 +1,8 @@
 //! Stops the further parts of an order once a rights panel has refused one of its parts.
 //!
 //! # Security
-//! The order's lead is always entered, because it must not learn of other parts. So is a request in
-//! the jurisdiction of a refusal, because that is how its panel can relent.
+//! The order's lead is always entered, because it must not learn of other parts. So is a request that
+//! rule R25 takes back to the panel that refused, because that is how the panel can relent.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use futures::future::{BoxFuture, join_all};
 use tokio::time::timeout;
 
 use super::SubmissionError;
-use crate::same_case::{is_refused_by_panel, requests_of_case};
+use crate::same_case::{is_refused_by_panel, requests_of_case, shares_subject};
 
 /// How long an entry waits for a jurisdiction. One that is down must not stop all the others.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -49,7 +49,7 @@ pub(super) fn check<'a>(
             .flat_map(|parts| parts.ok().flatten().unwrap_or_default())
             .collect();
 
-        match opposed_by(here, ticket, &parts, bailiwick_client::now()) {
+        match opposed_by(request, ticket, &parts, bailiwick_client::now()) {
             Some(place) => Err(SubmissionError::PanelRefused(place)),
             None => Ok(()),
         }
@@ -79,9 +79,9 @@ async fn read_parts(
 }
 
 /// Returns a jurisdiction whose panel has refused a part of the order with this ticket, and has not
-/// consented to a later request for it. A refusal `here` goes back to its own panel instead.
+/// consented to a later request for it. There is none if `request` goes back to such a panel.
 fn opposed_by(
-    here: Jurisdiction,
+    request: &DisclosureRequest,
     ticket: &OrderTicket,
     parts: &[RequestView],
     now: Timestamp,
@@ -97,7 +97,7 @@ fn opposed_by(
     };
     let has_relented = |refused: &RequestView| {
         parts.iter().filter(is_of_order).any(|later| {
-            later.request.jurisdiction == refused.request.jurisdiction
+            shares_subject(&later.request, &refused.request)
                 && later.logged_at > refused.logged_at
                 && later
                     .case
@@ -106,16 +106,16 @@ fn opposed_by(
         })
     };
 
-    let opposed: Vec<Jurisdiction> = parts
+    let refused: Vec<&DisclosureRequest> = parts
         .iter()
         .filter(is_of_order)
         .filter(|view| is_refused_by_panel(view) && !has_relented(view))
-        .map(|view| view.request.jurisdiction)
+        .map(|view| &view.request)
         .collect();
-    opposed
-        .first()
-        .copied()
-        .filter(|_| !opposed.contains(&here))
+    if refused.iter().any(|it| shares_subject(it, request)) {
+        return None;
+    }
+    refused.first().map(|it| it.jurisdiction)
 }
 
 #[cfg(test)]
@@ -128,7 +128,8 @@ mod tests {
     use bailiwick_envelope::{IdentityKey, SigningKey};
     use bailiwick_testkit::parties::name;
     use bailiwick_testkit::requests::{in_review, request};
-    use bailiwick_types::{Digest, Slot};
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::{Digest, Slot, SubjectPseudonym};
 
     use super::*;
 
@@ -147,9 +148,16 @@ mod tests {
         unsigned.sign(&SigningKey::from_bytes(&[1; 32]), Timestamp(0))
     }
 
+    fn about(place: &str, subject: u8) -> DisclosureRequest {
+        DisclosureRequest {
+            scope: view_about(&[SubjectPseudonym([subject; 16])]).request.scope,
+            ..request(place)
+        }
+    }
+
     /// Builds a part that was entered at `at`, and on which two members of the panel agree.
     fn part(place: &str, at: u64, decision: Decision) -> RequestView {
-        let mut view = in_review(request(place), Awaited::Recipient);
+        let mut view = in_review(about(place, 1), Awaited::Recipient);
         let vote = |seat| PanelDecision {
             request: view.id,
             selection: view.selection.id(),
@@ -181,8 +189,8 @@ mod tests {
     }
 
     fn opposed(here: &str, order: u8, parts: &[RequestView]) -> Option<String> {
-        let here = here.parse().expect("a state");
-        opposed_by(here, &ticket(order), parts, Timestamp(9)).map(|place| place.to_string())
+        opposed_by(&about(here, 1), &ticket(order), parts, Timestamp(9))
+            .map(|place| place.to_string())
     }
 
     #[test]
@@ -193,6 +201,8 @@ mod tests {
         assert_eq!(opposed("NL", 1, &parts), france);
         assert_eq!(opposed("NL", 2, &parts), None, "another order");
         assert_eq!(opposed("FR", 1, &parts), None, "the same panel");
+        let other_person = opposed_by(&about("FR", 2), &ticket(1), &parts, Timestamp(9));
+        assert!(other_person.is_some(), "that panel would not be asked");
 
         parts.push(part("DE", 3, Decision::Approve));
         assert_eq!(opposed("NL", 1, &parts), france, "another panel");
