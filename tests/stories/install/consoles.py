@@ -24,7 +24,7 @@ KEY_DIGEST = (
 
 
 def court_order(number: int) -> Order:
-    fields = {"legal_basis": "CPP 60-1"} | NUMBER | offence("fraud", "escroquerie")
+    fields = {"instrument": "requisition", "legal_basis": "CPP 60-1"} | NUMBER | offence("fraud", "escroquerie")
     return Order(f"order-{number}", User("FR", number), "Give us the phone number of {account}.", fields)
 
 
