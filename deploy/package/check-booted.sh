@@ -41,6 +41,16 @@ join() {
     systemctl disable --now --quiet $units
 }
 
+add_desk_backup() {
+    install -d -o bailiwick /mnt/backups/bailiwick-desk
+    bailiwick key generate backup --out /root/desk-backup.key >/dev/null
+    install -o bailiwick -m 0600 /root/desk-backup.writer /etc/bailiwick
+    cat >/etc/bailiwick/desk.toml <<END
+bundle = "organisation.bundle"
+backup = { key = "desk-backup.writer", folder = "/mnt/backups/bailiwick-desk" }
+END
+}
+
 # Makes the approvers and reviewers of a committee, except for the first approver of the workflow committee.
 committee() {
     for slot in 1 2 3; do
@@ -68,13 +78,14 @@ set_up() {
         bailiwick node init "$role" "$role-1" --dir "/root/hosts/$role-1"
     done
     bailiwick org admit --yes ./*.card --policy /usr/share/bailiwick/config/policies/minimal.toml
-    bailiwick org trust --yes ../counsel/counsel.roster
+    bailiwick org trust --yes --accept small-committee ../counsel/counsel.roster
 }
 
 set_up >/dev/null
 on vault-1 join
 on workflow-1 join --console https://workflow-1.example.org
 on edge-1 join
+on desk-1 add_desk_backup
 on desk-1 join --console https://desk-1.example.org
 on ops-1 join
 

@@ -69,32 +69,15 @@ fn told(command: &mut Command, install: &str) -> anyhow::Result<String> {
 }
 
 #[test]
-fn the_inventories_for_four_of_six_differ_only_in_their_committees() -> anyhow::Result<()> {
-    let read = |name: String| -> anyhow::Result<(String, usize, Vec<String>)> {
-        let text = std::fs::read_to_string(shipped(&format!("ansible/inventories/{name}.yml")))?;
-        let mut quorum = String::new();
-        let mut approvers = 0;
-        let mut rest = Vec::new();
-
-        // The first line is a comment that names the size.
-        for line in text.lines().skip(1) {
-            if let Some(value) = line.trim().strip_prefix("bailiwick_quorum: ") {
-                quorum = value.to_owned();
-            } else if line.contains(": {bailiwick_invite: ") {
-                approvers += 1;
-            } else {
-                rest.push(line.to_owned());
-            }
-        }
-
-        Ok((quorum, approvers, rest))
-    };
-
+fn the_inventories_have_committees_of_four_of_six() -> anyhow::Result<()> {
     for organisation in ["provider", "counsel"] {
-        let (quorum, approvers, rest) = read(organisation.to_owned())?;
-        assert_eq!((quorum.as_str(), approvers), ("2", 3));
-        let larger = read(format!("{organisation}-4-of-6"))?;
-        assert_eq!(larger, ("4".to_owned(), 6, rest));
+        let file = shipped(&format!("ansible/inventories/{organisation}.yml"));
+        let inventory = yaml(&file)?.remove(0);
+        let variables = &inventory["all"]["vars"];
+        let approvers = inventory["approver"]["hosts"].as_object();
+        assert_eq!(variables["bailiwick_quorum"], 4);
+        assert_eq!(approvers.map(serde_json::Map::len), Some(6));
+        assert!(variables["bailiwick_accept"].is_null());
     }
     Ok(())
 }

@@ -1,5 +1,6 @@
 """Upgrades a cluster whose organisations publish their bundles. Both publish a new one after each service's upgrade."""
 
+import json
 import time
 
 from cluster import Cluster, require, wait_for
@@ -90,6 +91,13 @@ class PublishingCluster(Cluster):
         return {name for name, organisation in PEOPLE.items() if not self.is_current(name, organisation)}
 
 
+def lacks_only_backup(cluster, program):
+    """The cluster began with committees of 2 of 3 and without a backup. It goes on, but the backup fails the check."""
+    result = cluster.run(program, "operator-1", "--output", "json", "status", "--check")
+    problems = json.JSONDecoder().raw_decode(result.stdout or "{}")[0].get("problems", [])
+    return result.returncode == 1 and [problem.split(";")[0] for problem in problems] == ["the vaults in eu have no backup"]
+
+
 def upgrade(cluster, previous, new, samples, report):
     cluster.create(previous, samples / "policies/minimal.toml")
     cluster.publish(previous)
@@ -105,5 +113,5 @@ def upgrade(cluster, previous, new, samples, report):
     cluster.publish(new)
     require(all(map(cluster.is_encrypted, COMMITTEES)), "a bundle is published without encryption")
     require(not cluster.people_behind(new), "a person cannot read the new release's bundle")
-    wait_for("`status --check`", lambda: cluster.run(new, "operator-1", "status", "--check").returncode == 0)
+    wait_for("`status --check`", lambda: lacks_only_backup(cluster, new))
     report("Everybody has fetched the new release's bundles, which are encrypted.")

@@ -53,6 +53,8 @@ region_options: >-
   {% for code, regions in (bailiwick_regions | default({})).items() %}{% for region in [regions] | flatten %}
   --region {{ 'NO' if code is false else code }}={{ region }}{% endfor %}{% endfor %}
 
+accept_options: "{{ ['--accept'] | product(bailiwick_accept | default([])) | flatten }}"
+
 has_desk_backup: "{{ bailiwick_desk_backup | default(false) | bool }}"
 desk_backup_folder: /mnt/backups/bailiwick-desk
 answers_profile: /var/lib/bailiwick-answers/profile.toml

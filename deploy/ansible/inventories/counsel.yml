@@ -1,9 +1,9 @@
-# Counsel's machines in the smallest installation. provider.yml explains the keys.
+# Counsel's machines with a committee of 4 of 6. provider.yml explains the keys.
 all:
   vars:
     bailiwick_organisation: counsel
     bailiwick_committee: legal-review
-    bailiwick_quorum: 2
+    bailiwick_quorum: 4
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"
     bailiwick_package: bailiwick_amd64.deb
@@ -32,6 +32,9 @@ approver:
     legal-1: {bailiwick_invite: [dora]}
     legal-2: {bailiwick_invite: [emil]}
     legal-3: {bailiwick_invite: [fay]}
+    legal-4: {bailiwick_invite: [finn]}
+    legal-5: {bailiwick_invite: [karim]}
+    legal-6: {bailiwick_invite: [lea]}
 
 # Counsel has none of these machines.
 vault:

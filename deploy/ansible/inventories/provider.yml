@@ -1,10 +1,10 @@
-# The provider's machines in the smallest installation. A machine's name here is its name in the roster, and its group is its role.
+# The provider's machines with a committee of 4 of 6. A machine's name here is its name in the roster, and its group is its role.
 all:
   vars:
     bailiwick_organisation: provider
     bailiwick_committee: workflow
     # How many of the approvers below must agree. Choose their number before the first record.
-    bailiwick_quorum: 2
+    bailiwick_quorum: 4
     # Both organisations give the same trust domain, which never changes.
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"
@@ -69,6 +69,9 @@ approver:
     workflow-1: {bailiwick_invite: [anna]}
     workflow-2: {bailiwick_invite: [ben]}
     workflow-3: {bailiwick_invite: [chloe]}
+    workflow-4: {bailiwick_invite: [dan]}
+    workflow-5: {bailiwick_invite: [iris]}
+    workflow-6: {bailiwick_invite: [jules]}
 
 edge:
   hosts:

@@ -16,7 +16,7 @@
          + (['--register', 'incoming/register'] if 'incoming/register' in lists else [])
          + ['--clerk'] | product(bailiwick_clerks if 'incoming/clerks' in lists else []) | flatten
          + (['--needed', bailiwick_quorum | string] if 'incoming/quorum' in lists else [])
-         + bailiwick_admit_options | default([]) }}
+         + accept_options + bailiwick_admit_options | default([]) }}
   when: (cards + policies + lists) | length > 0
   block:
     - name: List the cards' codes

@@ -28,7 +28,7 @@
 
     - name: Run `org trust`
       ansible.builtin.shell:
-        cmd: bailiwick org trust {{ rosters[0] | quote }} --digest {{ (changes.stdout | from_json).digest }} && cp {{ rosters[0] | quote }} applied
+        cmd: bailiwick org trust {{ rosters[0] | quote }} --digest {{ (changes.stdout | from_json).digest }} {{ accept_options | map('quote') | join(' ') }} && cp {{ rosters[0] | quote }} applied
         chdir: "{{ organisation_folder }}"
       changed_when: true
 

@@ -113,7 +113,7 @@ class Consoles(ChromiumTypist):
         return request.removeprefix("/requests/")
 
     def approve(self, request: str) -> None:
-        for reviewer in ["anna", "ben", "dora", "emil"]:
+        for reviewer in ["anna", "ben", "chloe", "dan", "dora", "emil", "fay", "finn"]:
             self.sign_in(reviewer)
             self.find("button[value='approve']", f"/cases/{request}")
             self.run("document.querySelectorAll('input[type=radio][value=yes]').forEach((yes) => yes.click())")

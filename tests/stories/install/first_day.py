@@ -16,11 +16,14 @@ from follow import PROGRAM, WORK, Host, Reader, Step, require, wait_for
 from managed_hosts import PLAYBOOKS, Administrator, Systemd, prepare
 from traffic import OWN_ADDRESS, in_background
 
-CARD_OWNERS = {"provider": ["anna", "ben", "chloe", "gina", "hugo"], "counsel": ["dora", "emil", "fay"]}
+CARD_OWNERS = {
+    "provider": ["anna", "ben", "chloe", "dan", "iris", "jules", "gina", "hugo"],
+    "counsel": ["dora", "emil", "fay", "finn", "karim", "lea"],
+}
 SITES = {"desk.example.org": "desk-1"} | {
     f"{kind}-{number}.{domain}": f"{kind}-{number}"
     for kind, domain in [("workflow", "example.org"), ("legal", "counsel.example")]
-    for number in [1, 2, 3]
+    for number in range(1, 7)
 }
 COURT, COURT_ADDRESS = "tribunal-exemple", "greffe@tribunal.example"
 INVITATION = r'"code +([^"]+)",\s+"person +([^"]+)",\s+"page +([^"]+)/enrol"'
@@ -34,12 +37,11 @@ def substitute(file: Path, pattern: str, new: str) -> None:
 
 def create_hosts(hosts: dict[str, Host], spares: list[str]) -> Bucket:
     """Makes the machines and services that the README asks for, and further empty machines."""
-    follow.SERVERS[:] = [name for name in follow.SERVERS if name not in ["legal-4", "workflow-4", "edge-2"]]
+    follow.use_the_guides_committees()
+    follow.SERVERS.remove("edge-2")
     people = [*CARD_OWNERS["provider"], *CARD_OWNERS["counsel"], "olga", "omar", "mila", "backend-1"]
     follow.NAMES[:] = follow.ADMINS + follow.SERVERS + people + spares
-    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/mnt"], check=True)
     bucket = follow.create_hosts(hosts)
-    Path("/mnt/backups/bailiwick-desk").mkdir(parents=True)
     follow.ip("link set lo up")
     follow.ip(f"address add {OWN_ADDRESS}/24 dev hub")
     shutil.copy(PROGRAM, WORK / "program")

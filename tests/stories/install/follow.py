@@ -4,6 +4,8 @@ network, mount and process namespaces.
 Each host in the guide's prompts gets its own network, /etc, /var/lib, /run and /home. Its commands run as written, and must print
 what the guide shows. The guide's codes stand for the real ones, so a code that the guide shows twice must be the same twice.
 scp, systemctl and journalctl are stand-ins: this script copies the files, and runs the units of deploy/systemd as their users.
+
+The administrators accept committees of 3 of 4, unless a story calls `use_the_guides_committees`.
 """
 
 import collections
@@ -25,6 +27,7 @@ from pathlib import Path
 from bucket import Bucket
 from court import Court
 from publishing import check_publishing
+from small_committees import ABSENT, shrink
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 UNITS = REPOSITORY / "deploy/systemd"
@@ -248,7 +251,15 @@ def read_guide(page):
             steps[-1].command.append(line[2:])
         elif is_open:
             steps[-1].output.append(line)
-    return [step._replace(command="\n".join(step.command)) for step in steps]
+    steps = [step._replace(command="\n".join(step.command)) for step in steps]
+    return steps if ABSENT[0] in NAMES else [step for step in map(shrink, steps) if step.hosts]
+
+
+def use_the_guides_committees():
+    """Adds the hosts and people of 4 of 6, so that the guides are followed as written. Call it before `create_hosts`."""
+    for name in ABSENT:
+        (SERVERS if "-" in name else PEOPLE).append(name)
+    NAMES[:] = ADMINS + SERVERS + PEOPLE
 
 
 def only_codes(step: Step) -> Step:
@@ -345,7 +356,7 @@ class Backend(threading.Thread):
 def check_counts(counts):
     for name in NAMES:
         count = counts["Set up", name]
-        require(count <= (6 if name in ADMINS else 2) and (count or name == "gus"), f"{name} ran {count} commands")
+        require(count <= {"provider": 7, "counsel": 6}.get(name, 2) and (count or name == "gus"), f"{name} ran {count} commands")
     for section in ["Add a reviewer", "Remove a reviewer", "Add a jurisdiction"]:
         require([counts[section, name] for name in ADMINS] == [2, 2], f"{section}: more than one change or acceptance, and its publication")
         require(not any(counts[section, name] for name in SERVERS + ["olga"]), f"{section}: a command on a server")
@@ -534,6 +545,8 @@ def create_hosts(hosts):
     os.umask(0o022)
     ip("link add hub type bridge")
     ip("link set hub up")
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/mnt"], check=True)
+    Path("/mnt/backups/bailiwick-desk").mkdir(parents=True)
     hosts[STORAGE] = Host(STORAGE, program=("weed", WEED))
     bucket = Bucket(hosts[STORAGE], REPOSITORY / "docs")
     hosts.update({name: Host(name, bucket.certificate) for name in NAMES})

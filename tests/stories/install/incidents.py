@@ -116,7 +116,7 @@ def follow_outages(cluster):
     cluster.follow("An approver is down")
     cluster.check_works()
 
-    cluster.replace_machine("legal-4", "legal-5")
+    cluster.replace_machine("legal-4", "legal-7")
     # The change needs no more than a quorum of the other committee.
     workflow_unit = APPROVER_UNIT.replace("legal-review", "workflow")
     cluster.hosts["workflow-4"].stop(workflow_unit)
@@ -132,7 +132,7 @@ def follow_outages(cluster):
 
     for code in ["FR", "BE"]:
         fetch = f"bailiwick operator snapshot checkpoint {code} --approver /etc/bailiwick/approver-*.toml --out {code}.checkpoint"
-        wait_for(lambda: cluster.hosts["legal-5"].run(fetch)[0] == 0, f"the successor does not cosign the log of {code}")
+        wait_for(lambda: cluster.hosts["legal-7"].run(fetch)[0] == 0, f"the successor does not cosign the log of {code}")
     cluster.follow("Snapshot files")
     cluster.lose("vault-2")
     cluster.lose("vault-3")

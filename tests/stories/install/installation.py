@@ -111,6 +111,7 @@ class Installation:
         """Follows the guide, with a folder for the backups and publishing, but without consoles and the register."""
         self.move_clock(0)
         BACKUPS.mkdir(parents=True)
+        BACKUPS.with_name("bailiwick-desk").mkdir()
         os.chown(BACKUPS, follow.USERS["bailiwick"], follow.USERS["bailiwick"])
         self.hosts.update({name: Machine(name) for name in [*COMMITTEES, *self.members("provider"), *self.members("counsel")]})
         reader = Reader(self.hosts)

@@ -102,6 +102,7 @@ def replace_all_machines(hosts: dict[str, Host]) -> Reader:
         host.destroy()
     hosts.clear()
     follow.ip("link delete hub")
+    follow.use_the_guides_committees()
     follow.create_hosts(hosts)
     return Reader(hosts)
 
@@ -149,7 +150,9 @@ def main(hosts: dict[str, Host]) -> None:
     follow_steps(reader, section(PAGE, "Close the old cluster"))
     run(reader, "olga", "grep 2027/1 FR-requests.txt && ls old-cluster/FR-*")
 
+    # The new cluster takes every default of the guide.
     reader = replace_all_machines(hosts)
+    set_up, whole_path = section("install.md", "Set up"), section("install.md", "Check the whole path")
     for step in set_up:
         reader.follow(step._replace(command=step.command.replace("--domain ", "--domain second.")))
     follow_steps(reader, [*section(PAGE, "Start a new cluster"), *whole_path[:2]])
@@ -164,6 +167,7 @@ def main(hosts: dict[str, Host]) -> None:
     # The backend sends the number again, and the open order is answered under its old reference.
     follow_steps(reader, whole_path[2:])
     run(reader, "olga", "bailiwick status --check")
+    require("6 of 6, needs 4" in said(hosts["olga"], "bailiwick status"), "the guide's committees are not 4 of 6")
     print("== the new cluster has answered the open order")
     check_withdrawal(reader)
 

@@ -189,6 +189,36 @@ def join(organisation: str, name: str, role: str, options: str = "") -> int:
     return port
 
 
+def refusal(line: str) -> str:
+    done = subprocess.run([PROGRAM, *line.split()], cwd=WORK, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    assert done.returncode != 0, f"`{line}` has succeeded"
+    return " ".join(done.stderr.split())
+
+
+def check_needs_backup(vaults: list[str]) -> None:
+    """Neither command starts a cluster whose vaults have no backup. The provider then adds a folder."""
+    join("provider", "olga", "operator")
+    for name in vaults:
+        join("provider", name, "vault")
+    operator = "--profile olga/profile.toml operator"
+    assert "the vaults in eu have no backup" in refusal(f"{operator} bootstrap")
+    nodes = f"--nodes {vaults[0]}/bundle/nodes.toml"
+    assert "needs 2 of 3 approvers" in refusal(f"{operator} init {nodes}")
+    line = f"--profile olga/profile.toml operator init {nodes} --accept small-committee"
+    assert "a new cluster needs a backup" in refusal(line)
+
+    for name in vaults:
+        service = services.pop()
+        service.kill()
+        service.wait()
+        (WORK / name / "vault.toml").unlink()
+    (WORK / "backups").mkdir()
+    run("key generate backup --region eu --out backup.key")
+    with (WORK / "provider/settings.toml").open("a") as settings:
+        settings.write(f'[backup.eu]\nkey = "{WORK}/backup.writer"\nfolder = "{WORK}/backups"\n')
+    run("org renew --dir provider")
+
+
 def install(lawyers: list[Lawyer]) -> None:
     for name, committee in [("provider", "workflow"), ("counsel", "legal-review")]:
         run(f"org init {name} --committee {committee} --domain example.org --dir {name}")
@@ -198,11 +228,12 @@ def install(lawyers: list[Lawyer]) -> None:
         admit(lawyer)
     roles = admit_provider()
     assert not list(WORK.glob("*/*.bundle"))
-    shown = run("org trust counsel/counsel.roster --yes --dir provider")
+    shown = run("org trust counsel/counsel.roster --yes --accept small-committee --dir provider")
     assert (
         "+ reviewer dora for legal-1, with passkeys only" in shown and "dora, emil, fay will have no key file" in shown
     ), shown
-    run("org trust provider/provider.roster --yes --dir counsel")
+    run("org trust provider/provider.roster --yes --accept small-committee --dir counsel")
+    check_needs_backup([name for name, role in roles.items() if role == "vault"])
     ports = {name: join("provider", name, role) for name, role in roles.items()}
     for lawyer in lawyers:
         join("counsel", lawyer.approver, "approver", f"--console {lawyer.origin}")

@@ -162,7 +162,15 @@ class Procedures(Installation):
 
     def replace_service(self, role):
         """Replaces the edge or the desk."""
-        self.complete_change("provider", *self.admit_successor("provider", role, 0), "--start")
+        old, new = self.admit_successor("provider", role, 0)
+        if role == "desk":
+            # A backup's folder belongs to one data folder, so the successor gets its own.
+            for file in ["desk.toml", "desk-backup.writer"]:
+                self.copy(old, f"/etc/bailiwick/{file}", new, "/etc/bailiwick")
+            folder = f"/mnt/backups/{new}"
+            self.run(new, f"sed -i 's|/mnt/backups/[^\"]*|{folder}|' /etc/bailiwick/desk.toml")
+            self.run(new, f"mkdir {folder} && chown bailiwick {folder} /etc/bailiwick/desk-backup.writer")
+        self.complete_change("provider", old, new, "--start")
 
     def replace_reviewer(self, organisation, slot):
         """operators/committees.md, "A reviewer leaves"."""
