@@ -3,6 +3,7 @@
 //! Vaults pass the encrypted order on, and cannot decrypt it.
 
 use bailiwick_envelope::assessment::Assessment;
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::{RequestId, ShardId};
@@ -102,6 +103,16 @@ pub struct StateCase {
     pub shard: ShardId,
     /// The signed statement.
     pub statement: CaseStatement,
+}
+
+/// The arguments of `Procedure::EndOrder`, which submits an order's ending or its revocation. The
+/// reply is the same whether or not the jurisdiction has a request for the order.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct EndOrder {
+    /// The home shard.
+    pub shard: ShardId,
+    /// The ending.
+    pub ending: OrderEnding,
 }
 
 /// The arguments of `Procedure::DecidePanel`, which submits the decision of a member of the rights

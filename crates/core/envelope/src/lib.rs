@@ -50,8 +50,8 @@ pub use records::{declared_loss, ending, rank, record};
 #[cfg(feature = "full")]
 pub use requests::excerpt;
 pub use requests::{
-    approval, assessment, case, evidence, found, letter_case, notice, order, panel, refusal,
-    release, request, second_look, selection, statement, ticket,
+    approval, assessment, case, evidence, found, letter_case, notice, order, order_ending, panel,
+    refusal, release, request, second_look, selection, statement, ticket,
 };
 #[cfg(feature = "full")]
 pub use retention::retraction_review;

@@ -72,7 +72,7 @@ pub use policy::{Limits, Policy, PolicyError, Quorum, Reach, Search, describe_to
 pub use reason::Reason;
 pub use register::{AuthorityEntry, OfficerEntry, Register, RegisterError};
 pub use rule::{Outcome, OutcomeKind, RuleId};
-pub use rules::{is_same_reference, searchable};
+pub use rules::is_same_reference;
 pub use utc_offset::{UtcOffset, WrittenOffsets};
 
 #[cfg(test)]

@@ -478,9 +478,13 @@ impl CaseAssembly<'_> {
         let authority = register.authority(&order.authority);
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
-        let endings = Endings::collect(self.sources, self.request, order.issued_at, |entry| {
-            self.unmet_validation_deadline(&order, entry)
-        });
+        let endings = Endings::collect(
+            self.sources,
+            self.request,
+            subjects.case_hash,
+            order.issued_at,
+            |entry| self.unmet_validation_deadline(&order, entry),
+        );
 
         Ok(CaseFacts {
             needs_panel_elsewhere: self.needs_panel_elsewhere(&order, &findings),

@@ -25,6 +25,7 @@ use std::collections::VecDeque;
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::retraction::RetractionMarker;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_tlog::{
@@ -542,6 +543,10 @@ impl LogFollower {
             self.forget_requests(logged_at);
         }
 
+        if let LeafContent::OrderEnding(ending) = content {
+            self.recall_ended(index, leaf, ending);
+        }
+
         // Logging a request again does not revive it if it ended long ago.
         let request = content.request();
         if !request.is_some_and(|request| self.ended.has(request)) {
@@ -566,6 +571,34 @@ impl LogFollower {
         self.retraction_markers
             .extend(content.retraction_marker().map(|marker| (index, marker)));
         Ok(())
+    }
+
+    /// Treats the ending in `leaf` as the recall of its order's undelivered requests, because a
+    /// vault could leave their own recalls out.
+    fn recall_ended(&mut self, index: u64, leaf: &OpenedLeaf, ending: &OrderEnding) {
+        let statement = &ending.statement;
+        if !statement.what.ends_order() || self.order_history.has_ending(ending) {
+            return;
+        }
+
+        let may_leave = |history: &RequestHistory| {
+            history.recall().is_none()
+                && history.refusal().is_none()
+                && history.delivery().is_none()
+        };
+        for request in self.order_history.requests_for(ending.order()) {
+            if self.facts.request(request).is_some_and(may_leave) {
+                let recall = OpenedLeaf {
+                    content: LeafContent::Recall {
+                        request,
+                        reason: statement.what.as_str().to_owned(),
+                        by: statement.by.clone(),
+                    },
+                    ..*leaf
+                };
+                self.facts.fold_leaf(index, &recall);
+            }
+        }
     }
 
     /// Forgets the requests that are over for good at log time `now`.

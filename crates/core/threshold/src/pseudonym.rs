@@ -14,10 +14,11 @@ use std::net::IpAddr;
 
 #[cfg(feature = "full")]
 use bailiwick_envelope::record::Plaintext;
+use bailiwick_envelope::sha256;
 use bailiwick_hashing::{Message, SecretDigests, hmac_each};
 use bailiwick_types::account::{number_or_address, unmarked};
 use bailiwick_types::number_forms::other_form;
-use bailiwick_types::{Category, SubjectPseudonym};
+use bailiwick_types::{Category, Digest, Name, SubjectPseudonym, searchable};
 use zeroize::Zeroizing;
 
 use crate::later_keys::LaterKey;
@@ -57,6 +58,21 @@ impl fmt::Debug for PseudonymKey {
 /// Computes the pseudonym of an account under a jurisdiction's first key.
 pub fn pseudonym(key: &PseudonymKey, account: &str) -> SubjectPseudonym {
     first_bytes(key, &[account.as_bytes()])
+}
+
+/// Computes the keyed hash by which an order's ending names its case. Of the reference, only the
+/// letters and digits count, in upper case.
+pub fn case_hash(key: &PseudonymKey, authority: &Name, reference: &str) -> Digest {
+    // No account id has a control character.
+    let case = format!("\u{1}ending {authority} {}", searchable(reference));
+    sha256(&pseudonym(key, &case).0)
+}
+
+/// Computes the salt of an order that no officer has signed. The same text then has the same id in
+/// every jurisdiction, and no vault can test a guess of it.
+#[cfg(feature = "full")]
+pub fn order_salt(key: &PseudonymKey, text: &str) -> [u8; 32] {
+    sha256(&pseudonym(key, &format!("\u{1}order {text}")).0).0
 }
 
 /// Computes [`pseudonym`] of each account under its key, several at once.

@@ -26,6 +26,7 @@ pub mod limits;
 pub mod node;
 pub mod number_forms;
 pub mod quarter;
+mod reference;
 pub mod rejection_code;
 pub mod request_state;
 pub mod seal;
@@ -44,6 +45,7 @@ pub use ids::{
 pub use jurisdiction::{Jurisdiction, ParseJurisdictionError, Region, ShardId};
 pub use node::VaultNode;
 pub use quarter::{ParseQuarterError, Quarter};
+pub use reference::searchable;
 pub use rejection_code::RejectionCode;
 pub use request_state::RequestState;
 pub use time::{Minute, ParseTimeError, Timestamp};

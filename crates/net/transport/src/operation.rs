@@ -239,6 +239,8 @@ procedures! {
     Assess = 0x060a, "assess", APPROVERS => Vault;
     /// Submit a person's signed statement about a case.
     StateCase = 0x060b, "state-case", &[Intake, Reviewer] => Vault;
+    /// Submit an order's signed ending, or its revocation.
+    EndOrder = 0x0650, "end-order", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer] => Vault;
     /// Submit a signed decision of the rights panel.
     DecidePanel = 0x060c, "decide-panel", &[Intake, Reviewer] => Vault;
     /// Find the latest requests about the given subjects.

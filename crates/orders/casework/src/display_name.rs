@@ -4,8 +4,7 @@
 //! It therefore never selects an address or a key, and pages show the logged id beside a title that
 //! does not match it.
 
-use bailiwick_policy::searchable;
-use bailiwick_types::Name;
+use bailiwick_types::{Name, searchable};
 use unicode_normalization::UnicodeNormalization;
 
 /// Returns the name by which letters address an authority: its title, or else its id in words.

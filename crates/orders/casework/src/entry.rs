@@ -25,6 +25,7 @@ use bailiwick_envelope::{Canonical, SigningKey};
 use bailiwick_policy::emergency::EmergencyEvidence;
 use bailiwick_policy::vocabulary::Priority;
 use bailiwick_policy::{ErrorCause, IntakeFindings, Order, OrderRefusal, Policy};
+use bailiwick_threshold::pseudonym::order_salt;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym};
 use bailiwick_types::account::{self, AccountError};
 use bailiwick_types::limits::REQUEST_LIFETIME;
@@ -58,6 +59,9 @@ pub struct Entry<'a> {
     pub forum: &'a Policy,
     /// The custody jurisdiction's pseudonym key.
     pub pseudonyms: &'a PseudonymKey,
+    /// The pseudonym key from which an unsigned order gets its id. It must be the same for all of the
+    /// order's parts, so it is that of the first jurisdiction in the alphabet.
+    pub naming_key: &'a PseudonymKey,
     /// The clerk or service that enters the request.
     pub entered_by: Name,
     /// The recipient of the records.
@@ -444,7 +448,7 @@ impl Entry<'_> {
         }
 
         let text = &ask.package.order;
-        let order_salt = self.salts[0];
+        let order_salt = order_salt(self.naming_key, text);
         Ok(Some(CaseDocument {
             order: text.clone().into_bytes(),
             order_salt,
@@ -689,6 +693,7 @@ pub(super) mod tests {
             custody: policy,
             forum: policy,
             pseudonyms: key,
+            naming_key: key,
             entered_by: name("clerk"),
             recipient: Recipient {
                 name: name("desk-1"),

@@ -24,12 +24,12 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::canonical_spelling;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::sha256;
+use bailiwick_policy::is_same_reference;
 use bailiwick_policy::last_address::LastAddress;
 use bailiwick_policy::origin::Origin;
-use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::unmarked;
-use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym, searchable};
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;

@@ -78,6 +78,7 @@ pub mod lookup;
 pub mod losses;
 pub mod mail;
 pub mod missing_searches;
+pub mod order_endings;
 pub mod order_file;
 pub mod order_schema;
 pub mod plan;

@@ -1,8 +1,6 @@
 //! Finds the requests that share an authority and a file number, without telling that number to a
 //! jurisdiction that may not have it.
 
-use std::collections::BTreeSet;
-
 use bailiwick_api::request::{FindNamed, ListRequests, RequestList, RequestSummary};
 use bailiwick_client::intake::list_requests;
 use bailiwick_client::{Cluster, SendError, calls};
@@ -72,7 +70,7 @@ pub(crate) async fn requests_of_case(
 }
 
 /// Returns whether two requests of one case may be for the same order. A court can use one file
-/// number for several orders, and only a signed order has the same digest everywhere.
+/// number for several orders, and a typed order gets another id if its text is typed differently.
 pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
     let signed = |view: &RequestView| {
         let ticket = &view.case.as_ref()?.ticket;
@@ -132,36 +130,24 @@ pub fn is_stated_withdrawn(view: &RequestView) -> bool {
     statements.any(|statement| statement.what == Stated::Withdrawn)
 }
 
-/// Returns whether a request's order has ended. `others` may have further requests of that order,
-/// about which the ending was stated. After a revocation, only a new request is answered.
-pub(crate) fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
+/// Returns whether a request's order has ended since its entry. `others` may have further requests
+/// of that order, about which the ending was stated. The approvers judge earlier endings, and their
+/// revocations.
+pub fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
     let Some(case) = &view.case else {
         return false;
     };
 
     let is_ended_by = |other: &RequestView| {
-        let Some(theirs) = other.case.as_ref() else {
-            return false;
-        };
-
-        // An ending is lifted by two people's revocation from before this request's entry.
-        let mut revokers = BTreeSet::new();
-        let mut in_force = theirs.statements.iter().rev().take_while(|statement| {
-            if statement.what == Stated::Reinstated && statement.at <= view.logged_at {
-                revokers.insert(&statement.by);
-            }
-            revokers.len() < 2
-        });
-
-        // An objection concerns one state, and a narrower request may follow it.
-        theirs.ticket.order == case.ticket.order
-            && in_force.any(|statement| match statement.what {
-                Stated::EnforcingObjected => {
-                    other.request.jurisdiction == view.request.jurisdiction
-                        && view.logged_at < statement.at
-                }
-                ref what => what.ends_order(),
-            })
+        // An objection concerns one state.
+        let is_here = other.request.jurisdiction == view.request.jurisdiction;
+        other
+            .case
+            .iter()
+            .filter(|theirs| theirs.ticket.order == case.ticket.order)
+            .flat_map(|theirs| &theirs.statements)
+            .filter(|statement| statement.what.ends_order() && view.logged_at < statement.at)
+            .any(|statement| is_here || statement.what.is_about_order())
     };
 
     case.statements

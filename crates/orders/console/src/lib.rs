@@ -196,6 +196,10 @@ fn reviewer_routes() -> Router<Arc<Console>> {
         )
         .route(&case_route("review"), post(pages::decide::review))
         .route(&case_route("take-back"), post(pages::decide::take_back))
+        .route(
+            &case_route("reinstate"),
+            post(pages::desk::statement::reinstate),
+        )
         .route(&case_route("decide"), post(pages::sign::decide))
         .route(&case_route("again"), post(pages::sign::again))
 }

@@ -37,6 +37,7 @@ mod cases;
 pub mod config;
 mod corrections;
 mod doubtful_accounts;
+mod endings;
 mod entering;
 mod entry_plan;
 mod entry_reply;
@@ -371,7 +372,7 @@ impl Desk {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
         tasks.spawn(mail::vaults::keep_informed(self.clone()));
-        tasks.spawn(mail::withdrawals::keep_stating(self.clone()));
+        tasks.spawn(endings::keep_logging(self.clone()));
         tasks.spawn(entry_plan::keep_entering(self.clone()));
         tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's

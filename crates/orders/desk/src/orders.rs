@@ -223,6 +223,7 @@ impl Desk {
             custody: own,
             forum,
             pseudonyms: &custody.pseudonyms,
+            naming_key: &self.custodies.values().next().unwrap_or(custody).pseudonyms,
             entered_by: parameters.clerk.as_ref().unwrap_or(&caller.id).clone(),
             recipient: recipient.clone(),
             now: clock::now(),

@@ -11,6 +11,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::order::{DecidePanel, StateCase};
 use bailiwick_api::request::Decide;
 use bailiwick_api::schema::{Described, Schemas};
+use bailiwick_casework::order_endings;
 use bailiwick_casework::review::queue::{
     categorise, categorise_last_addresses, is_last_address_traffic, page_size, queue_page,
 };
@@ -200,7 +201,14 @@ pub(super) async fn state(
     body: SignedObject,
 ) -> Result<RequestDetail, Problem> {
     let statement: CaseStatement = signed(&body)?;
-    check_signed(asked.request, statement.request, statement.verify())?;
+    let is_about_request = statement.request == asked.request;
+    let may_name_order = statement.what.is_about_order();
+    let verified = statement.verify();
+    check_signature(
+        is_about_request || may_name_order,
+        "signed.request",
+        verified,
+    )?;
     let person = desk.reviewer(asked.jurisdiction, &statement.key);
     if person.is_some_and(|person| *person != statement.by) {
         let reason = "the key is another person's";
@@ -209,6 +217,16 @@ pub(super) async fn state(
 
     desk.check_statement(asked.jurisdiction, &statement)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
+    if !is_about_request {
+        let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+        let is_about_order = Some(statement.request) == order_endings::subject(&view);
+        check_signature(is_about_order, "signed.request", verified)?;
+        Box::pin(desk.log_everywhere(&statement, &view)).await?;
+
+        let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+        return Ok(views::detail(&view));
+    }
+
     let settles_notice = statement.what == Stated::NoticeSettled;
     if settles_notice {
         desk.check_not_extended(asked)?;
@@ -221,6 +239,9 @@ pub(super) async fn state(
         .await?;
     if settles_notice {
         desk.refresh_notice_of(asked).await;
+    }
+    if may_name_order {
+        Box::pin(desk.log_everywhere(&message.statement, &view)).await?;
     }
 
     Ok(views::detail(&view))

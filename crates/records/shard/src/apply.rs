@@ -31,8 +31,8 @@ use crate::records::{indexes, lookups, sessions, stored_blocks};
 use crate::rejection::{BlockRejection, ContinuationRejection, Rejection};
 use crate::report::tally;
 use crate::requests::{
-    self, decisions, delivery, entry, file_parts, intake_notes, objections, parts, releases,
-    second_looks, timers, triage, triage_people,
+    self, decisions, delivery, entry, file_parts, intake_notes, objections, order_endings, parts,
+    releases, second_looks, timers, triage, triage_people,
 };
 use crate::retention::{self, partitioned, subject_erasure};
 use crate::state::idempotency::{KeyStatus, command_digest, recall, remember};
@@ -326,6 +326,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
             service,
             rules,
         } => triage_people::record_statement(machine, *statement, service, rules),
+        Job::EndOrder(ending) => order_endings::record(machine, *ending),
         Job::DecidePanel(decision) => triage_people::decide(machine, *decision),
         Job::Decide(approval) => decisions::decide(machine, *approval),
         Job::LookAgain(look) => second_looks::look_again(machine, *look),

@@ -27,6 +27,7 @@ use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
 use crate::records::{indexes, stored_blocks};
 use crate::rejection::{ContinuationRejection, TextField};
+use crate::requests::order_endings;
 use crate::retractions;
 use crate::state::rows::{CertificateRow, ShardState, parse, read, read_numbered, write};
 use crate::state::tables::{
@@ -250,6 +251,7 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
     partitions::growth::log_all(machine)?;
     enrolment::log_all(machine)?;
     retractions::log_all(machine)?;
+    order_endings::log_all(machine)?;
     if let Some((reason, by)) = machine.state.frozen.clone() {
         machine.log(LeafContent::Freeze { reason, by })?;
     }

@@ -140,6 +140,7 @@ fn owner_of_body(body: CommandBody) -> CommandOwner {
         | CommandBody::Unused28(..)
         | CommandBody::Assess { .. }
         | CommandBody::StateCase { .. }
+        | CommandBody::EndOrder(..)
         | CommandBody::DecidePanel { .. }
         | CommandBody::PassTime
         | CommandBody::EnrolPanel { .. }

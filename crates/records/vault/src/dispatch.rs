@@ -266,6 +266,7 @@ impl Vault {
             answer(calls::READ_OBJECTION, |m| self.read_objection(peer, m));
             answer(calls::ASSESS, |m| self.assess(call, m));
             answer(calls::STATE_CASE, |m| self.state_case(call, m));
+            answer(calls::END_ORDER, |m| self.end_order(call, m));
             answer(calls::DECIDE_PANEL, |m| self.decide_panel(call, m));
             answer_signed(calls::RECALL_REQUEST, |m, p| self.recall(call, m, p));
             answer_signed(calls::FREEZE, |m, p| self.freeze(call, m, p));

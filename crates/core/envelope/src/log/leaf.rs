@@ -22,6 +22,7 @@ use crate::encoding::{Canonical, DecodeError, Decoder, Encoder};
 use crate::erasure::{EraseIntent, ErasureAttestation};
 use crate::hold::{CapsuleStatement, HoldDecision, HoldOrder, SignedHoldDecision};
 use crate::index::{PeriodIndex, Tombstones};
+use crate::order_ending::OrderEnding;
 use crate::panel::PanelDecision;
 use crate::partition::{PARTITIONS, PartitionRoot};
 use crate::refusal::SignedRefusal;
@@ -202,6 +203,8 @@ leaves! {
     HoldDecision = 25 "hold-decision" (hold_decision: HoldDecision),
     /// A caseworker made a statement about a case.
     Statement = 26 "statement" (statement: Box<CaseStatement>),
+    /// An order was withdrawn or annulled, or a person stated that it stands after all.
+    OrderEnding = 81 "order-ending" (order_ending: Box<OrderEnding>),
     /// A member opened the order and assessed the request.
     Assessment = 27 "assessment" (assessment: Assessment),
     /// A member of the rights panel decided on a request.
@@ -345,6 +348,7 @@ impl LeafContent {
             | Self::PeriodIndex(_)
             | Self::Tombstones(_)
             | Self::Lookup { .. }
+            | Self::OrderEnding(_)
             | Self::Padding => None,
         }
     }

@@ -56,7 +56,8 @@ pub struct CaseView {
     pub terms: Option<CaseTerms>,
     /// Each approver's latest assessment.
     pub assessments: Vec<Assessment>,
-    /// The caseworkers' statements, in log order.
+    /// The statements about the request in log order, and then those about its whole order since
+    /// its entry.
     pub statements: Vec<CaseStatement>,
     /// The rights panel's decisions.
     pub panel: Vec<PanelDecision>,

@@ -13,6 +13,7 @@ mod involved_certificates;
 pub mod letter_case;
 pub mod notice;
 pub mod order;
+pub mod order_ending;
 pub mod panel;
 pub(crate) mod properties;
 pub mod refusal;

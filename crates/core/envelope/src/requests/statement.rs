@@ -47,8 +47,8 @@ pub enum Stated {
     /// its files. If it found no records, a second person states the same before a letter says that
     /// no data are held.
     Transcribed,
-    /// The earlier statements that ended this request's order were wrong. That counts once two
-    /// people have stated it, one of whom is a reviewer of the legal-review committee.
+    /// The order's endings were wrong. That counts once two people have stated it about the whole
+    /// order, one of whom is a reviewer of the legal-review committee.
     Reinstated,
     /// The person has read the desk's mailbox, and no e-mail corrects or withdraws the order. For a
     /// short time, commands then do without a desk that does not answer. Approvers ignore it.
@@ -57,7 +57,7 @@ pub enum Stated {
 
 impl Stated {
     /// The names of the statements that a trust file can allow, as [`Stated::as_str`] returns
-    /// them. [`Stated::Reinstated`] needs no permission, because it needs two people.
+    /// them. See also [`Stated::permission`].
     pub const KNOWN_WORDS: &'static [&'static str] = &[
         "called-back",
         "notified",
@@ -101,12 +101,18 @@ impl Stated {
     }
 
     /// Returns the word with which a trust file allows this statement. A person who may state a
-    /// withdrawal may also state that none has arrived.
+    /// withdrawal may also state that none has arrived, or that it was wrong.
     pub fn permission(&self) -> &'static str {
         match self {
-            Self::MailboxChecked => Self::Withdrawn.as_str(),
+            Self::MailboxChecked | Self::Reinstated => Self::Withdrawn.as_str(),
             _ => self.as_str(),
         }
+    }
+
+    /// Returns whether this is stated about a whole order, in every jurisdiction. An objection is
+    /// not, because each state has its own enforcing authority.
+    pub fn is_about_order(&self) -> bool {
+        matches!(self, Self::Withdrawn | Self::Annulled | Self::Reinstated)
     }
 
     /// Returns whether the statement ends its order, and not only its request.
@@ -171,7 +177,7 @@ nested_field!(Stated);
 /// A person's signed statement about a case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CaseStatement {
-    /// The request.
+    /// The request, or [the whole order](crate::order_ending::OrderEnding::subject).
     pub request: RequestId,
     /// The fact that is stated.
     pub what: Stated,

@@ -11,7 +11,7 @@ mod process;
 mod request;
 mod safeguards;
 
-pub use process::{is_same_reference, searchable};
+pub use process::is_same_reference;
 
 use std::collections::BTreeSet;
 

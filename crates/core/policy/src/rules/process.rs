@@ -111,15 +111,6 @@ pub fn is_same_reference(first: &str, other: &str) -> bool {
     first == other || (!parts(first).is_empty() && parts(first) == parts(other))
 }
 
-/// Returns the form in which a search compares a case reference or a name: only its letters and
-/// digits, in upper case.
-pub fn searchable(text: &str) -> String {
-    text.chars()
-        .filter(|letter| letter.is_alphanumeric())
-        .flat_map(char::to_uppercase)
-        .collect()
-}
-
 /// Returns whether the `known` scope lines together cover all of `asked`.
 fn is_covered(asked: &ScopeLine, known: &[&ScopeLine]) -> bool {
     asked.categories.iter().all(|category| {

@@ -7,16 +7,17 @@
 
 mod endings;
 mod repetition;
+mod revocations;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_policy::case::EarlierFact;
-use bailiwick_policy::{is_same_reference, searchable};
+use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::CASES_KEPT;
 use bailiwick_types::{
-    Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp,
+    Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp, searchable,
 };
 
 pub(crate) use self::endings::Endings;
@@ -490,7 +491,7 @@ impl EarlierRequests {
             let is_same_matter =
                 is_own_search || (is_undecided && replaces_earlier(follower, request, id, earlier));
 
-            let ending = endings.of(id);
+            let ending = endings.through(id);
             if ending.is_some() || (is_related && !is_same_matter) {
                 let may_be_repeated = self.retraction_between(follower, id, place).is_some();
                 let is_same_order = has_same_order(follower, id, request.id());
@@ -510,7 +511,7 @@ impl EarlierRequests {
                 None if self.forgotten.contains(&id) => continue,
                 later => later?,
             };
-            if let ending @ Some(_) = endings.of(id) {
+            if let ending @ Some(_) = endings.through(id) {
                 related.push(EarlierFact {
                     ending,
                     ..later.fact()
@@ -518,16 +519,31 @@ impl EarlierRequests {
             }
         }
 
+        related.extend(endings.of_whole_orders().map(|ending| EarlierFact {
+            authority: request.authority.clone(),
+            reference: request.reference.clone(),
+            scope: Vec::new(),
+            documents: request.documents,
+            answered: false,
+            is_for_last_address: false,
+            may_be_repeated: false,
+            ending: Some(ending),
+        }));
+
         Some(related)
     }
 }
 
 impl EarlierRequest {
-    /// Returns whether `request` has the same authority and case. A clerk can also leave out a
-    /// separator, as in "1JS 47-26" for "1 Js 47/26".
+    /// Returns whether `request` has the same authority and case.
     fn may_be_of_case(&self, request: &DisclosureRequest) -> bool {
-        self.authority == request.authority
-            && searchable(&self.reference) == searchable(&request.reference)
+        self.has_case(&request.authority, &request.reference)
+    }
+
+    /// Returns whether the request has this authority and reference. A clerk can also leave out a
+    /// separator, as in "1JS 47-26" for "1 Js 47/26".
+    fn has_case(&self, authority: &Name, reference: &str) -> bool {
+        self.authority == *authority && searchable(&self.reference) == searchable(reference)
     }
 
     /// Returns whether the authority has this request's records, or may still get them. A request

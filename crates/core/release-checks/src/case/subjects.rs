@@ -20,6 +20,7 @@ use bailiwick_envelope::order::{OrderDocument, SealedDocument, SealedFile};
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::{Canonical, DecodeError};
 use bailiwick_policy::Order;
+use bailiwick_threshold::pseudonym::case_hash;
 use bailiwick_threshold::{Identifier, PseudonymKey, named_pseudonym, open_search_results};
 use bailiwick_types::{Category, Digest, Minute, RequestId, SubjectPseudonym, Timestamp};
 
@@ -62,6 +63,8 @@ pub struct SubjectsConfirmed {
     addresses: BTreeMap<SubjectPseudonym, IpAddr>,
     identifiers: BTreeSet<SubjectPseudonym>,
     all_names: BTreeSet<SubjectPseudonym>,
+    /// The keyed hash by which an ending names the request's case.
+    pub(crate) case_hash: Digest,
 }
 
 /// The reason that an approver cannot match a request's subjects to the accounts in its order. No
@@ -317,6 +320,7 @@ impl<'a> OpenedOrder<'a> {
             addresses,
             identifiers,
             all_names,
+            case_hash: case_hash(pseudonyms, &self.request.authority, &self.request.reference),
             last_addresses: LastAddresses::verify(
                 self.request,
                 accounts,

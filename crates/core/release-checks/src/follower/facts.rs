@@ -353,6 +353,7 @@ impl LogFacts {
             | LeafContent::Capsules(_)
             // Leaves about the order behind a request are folded in `crate::order_history`.
             | LeafContent::Statement(_)
+            | LeafContent::OrderEnding(_)
             | LeafContent::Assessment(_)
             | LeafContent::Panel(_)
             | LeafContent::AuthorityChange(_)

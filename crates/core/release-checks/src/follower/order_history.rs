@@ -1,5 +1,6 @@
 //! Collects the audit log's entries about the orders behind requests: their tickets, caseworkers'
-//! statements, the rights panel's decisions, and the latest register entry of each authority.
+//! statements, the rights panel's decisions, orders' endings, and the latest register entry of each
+//! authority.
 //!
 //! The entries are recorded as they were logged, without verification. [`crate::case`] decides
 //! which of them count.
@@ -10,6 +11,7 @@ use std::sync::Arc;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
@@ -34,6 +36,11 @@ impl CaseHistory {
     /// Returns the order's ticket and number of subjects, from the first leaf that logged them.
     pub fn order(&self) -> Option<(&LoggedOrder, LeafPlace)> {
         self.order.as_ref().map(|(order, place)| (order, *place))
+    }
+
+    /// Returns the order's id.
+    pub(crate) fn order_id(&self) -> Option<Digest> {
+        self.order().map(|(order, _)| order.ticket.order)
     }
 
     /// Returns the statements about the case in log order, unverified.
@@ -63,6 +70,10 @@ pub struct OrderHistory {
     cases: SharedMap<RequestId, Arc<CaseHistory>>,
     /// The digest of each authority's latest logged register entry.
     authorities: Arc<BTreeMap<Name, Digest>>,
+    /// The endings of whole orders and their revocations, in log order. They are never forgotten.
+    /// Persisted separately: see [`OrderHistory::with_endings`].
+    #[serde(skip)]
+    endings: Arc<Vec<(OrderEnding, LeafPlace)>>,
     /// A cache of the latest ending's leaf index, which is read before each share is sent.
     #[serde(skip)]
     last_ending: Memo<Option<u64>>,
@@ -94,6 +105,34 @@ impl OrderHistory {
     /// Returns the logged entries about a request's order, if there are any.
     pub fn case(&self, request: RequestId) -> Option<&CaseHistory> {
         self.cases.get(&request).map(Arc::as_ref)
+    }
+
+    /// Returns the endings of whole orders and their revocations in log order, unverified.
+    pub fn endings(&self) -> &[(OrderEnding, LeafPlace)] {
+        &self.endings
+    }
+
+    /// Restores [`Self::endings`] after loading.
+    #[must_use]
+    pub fn with_endings(mut self, endings: Vec<(OrderEnding, LeafPlace)>) -> Self {
+        self.endings = Arc::new(endings);
+        self.last_ending = Memo::default();
+        self
+    }
+
+    /// Iterates over the requests for the order with this id.
+    pub(crate) fn requests_for(&self, order: Digest) -> impl Iterator<Item = RequestId> {
+        self.cases
+            .iter()
+            .filter(move |(_, case)| case.order_id() == Some(order))
+            .map(|(id, _)| *id)
+    }
+
+    /// Returns whether the log has this statement about an order already. Logging it again changes
+    /// nothing, so that an old revocation cannot undo a later ending.
+    pub(crate) fn has_ending(&self, ending: &OrderEnding) -> bool {
+        let mut known = self.endings.iter();
+        known.any(|(known, _)| known.statement.repeats(&ending.statement))
     }
 
     /// Iterates over the orders whose tickets are validly signed by an officer's key, ordered by
@@ -142,6 +181,7 @@ impl OrderHistory {
             .flat_map(|(_, case)| case.statements())
             .filter(|(statement, _)| statement.what.ends_order())
             .map(|(_, place)| place.index)
+            .chain(self.endings.last().map(|(_, place)| place.index))
             .max()
     }
 
@@ -153,8 +193,9 @@ impl OrderHistory {
     /// Returns the state that carries over to the log that continues this one.
     ///
     /// It keeps each authority's latest entry, so that a suspended authority stays suspended, and
-    /// the orders, so that no daily limit is reset. The orders sort before all leaves of the new
-    /// log. Statements and panel decisions are dropped, because their requests have ended.
+    /// the orders, so that no daily limit is reset, and their endings. These sort before all leaves
+    /// of the new log. Other statements and panel decisions are dropped, because their requests have
+    /// ended.
     pub(crate) fn for_continued_log(&self) -> Self {
         let orders = self.cases.iter().filter_map(|(id, history)| {
             let (order, mut place) = history.order.clone()?;
@@ -165,11 +206,39 @@ impl OrderHistory {
             };
             Some((*id, Arc::new(carried_over)))
         });
+
+        let endings = self
+            .endings_about_requests()
+            .chain(self.endings.iter().cloned())
+            .map(|(ending, place)| (ending, LeafPlace { index: 0, ..place }));
+
         Self {
             cases: orders.collect(),
             authorities: self.authorities.clone(),
+            endings: Arc::new(endings.collect()),
             last_ending: Memo::default(),
         }
+    }
+
+    /// Iterates over the endings that were stated about a request, as if they named its order. Their
+    /// signatures no longer fit, but approvers verify only revocations.
+    fn endings_about_requests(&self) -> impl Iterator<Item = (OrderEnding, LeafPlace)> {
+        self.cases.iter().flat_map(|(_, case)| {
+            case.statements
+                .iter()
+                .filter(|(statement, _)| statement.what.ends_order())
+                .filter_map(|(statement, place)| {
+                    let ending = OrderEnding {
+                        statement: CaseStatement {
+                            request: OrderEnding::subject(case.order_id()?),
+                            ..statement.clone()
+                        },
+                        case: None,
+                        clerk: None,
+                    };
+                    Some((ending, *place))
+                })
+        })
     }
 
     /// Forgets the order behind a request.
@@ -189,6 +258,10 @@ impl OrderHistory {
                 let statement = CaseStatement::clone(statement);
                 let history = self.history_mut(statement.request);
                 history.statements.push((statement, place));
+                self.last_ending = Memo::default();
+            }
+            LeafContent::OrderEnding(ending) if !self.has_ending(ending) => {
+                Arc::make_mut(&mut self.endings).push((OrderEnding::clone(ending), place));
                 self.last_ending = Memo::default();
             }
             LeafContent::Panel(decision) => {

@@ -15,7 +15,7 @@ mod passkeys;
 mod repetitions;
 mod seals;
 mod search;
-mod story;
+pub(super) mod story;
 mod terms;
 mod unsigned_emergencies;
 

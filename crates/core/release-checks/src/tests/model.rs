@@ -27,6 +27,7 @@ fn explore_model(
         leader,
         bug,
         is_empty: false,
+        has_order: false,
     });
     (explore(&mut protocol, initial), protocol)
 }
@@ -67,6 +68,7 @@ fn no_run_releases_an_empty_request() {
         leader: Leader::OneHistory,
         bug: None,
         is_empty: true,
+        has_order: false,
     });
     let states = explore(&mut protocol, initial).unwrap();
     assert!(states > 20, "{states} states were searched");
@@ -143,4 +145,26 @@ fn planted_forgetting_of_the_cosigned_history_is_found() {
     let (outcome, _) = explore_model(4, [1, 1], Leader::TwoHistories, Some(Bug::ForgetsHistory));
     let violation = outcome.unwrap_err().violation;
     assert_eq!(violation, Violation::RecalledInAnotherHistory);
+}
+
+#[test]
+fn no_run_releases_after_an_ending_even_if_that_is_revoked() {
+    let explore_with = |bug| {
+        let (mut protocol, initial) = Protocol::new(Setup {
+            members: 3,
+            liars: [1, 3],
+            leader: Leader::OneHistory,
+            bug,
+            is_empty: false,
+            has_order: true,
+        });
+        (explore(&mut protocol, initial), protocol)
+    };
+
+    let (outcome, protocol) = explore_with(None);
+    outcome.unwrap();
+    assert!(!protocol.released_under.is_empty(), "some run releases");
+
+    let (outcome, _) = explore_with(Some(Bug::IgnoresEnding));
+    assert_eq!(outcome.unwrap_err().violation, Violation::AfterStop);
 }

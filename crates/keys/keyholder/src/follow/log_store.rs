@@ -10,6 +10,7 @@
 //!                                  "bailiwick log 4\n" | growths, one of the above; once partitions were added
 //!                                  "bailiwick log 5\n" | markers of thefts, one of the above; once the log has any
 //!                                  "bailiwick log 6\n" | markers of retractions, one of the above; likewise
+//!                                  "bailiwick log 7\n" | endings of orders, one of the above; likewise
 //! <data>/<jurisdiction>/log.steps  step ..
 //! step = complement of the length u32 | length u32 | (signed note, opened leaves, agreed) | first 8 bytes of its SHA-256
 //! agreed = the tree that both committees had cosigned last
@@ -63,6 +64,8 @@ const FORM_WITH_GROWTHS: &[u8] = b"bailiwick log 4\n";
 const FORM_WITH_THEFTS: &[u8] = b"bailiwick log 5\n";
 /// The prefix of the saved state of a log that has a retraction.
 const FORM_WITH_RETRACTIONS: &[u8] = b"bailiwick log 6\n";
+/// The prefix of the saved state of a log in which an order has ended.
+const FORM_WITH_ENDINGS: &[u8] = b"bailiwick log 7\n";
 /// The size that the file of appended checkpoints and leaves may reach before the follower's
 /// complete state is saved again. If that state is larger, its size is the limit instead.
 const STEPS_BYTES: u64 = 1 << 20;
@@ -264,6 +267,14 @@ type State = (
 );
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
+    let state = encode_without_endings(follower)?;
+    match follower.order_history().endings() {
+        [] => Ok(state),
+        endings => Ok([FORM_WITH_ENDINGS, &codec::encode_file(&(endings, state))?].concat()),
+    }
+}
+
+fn encode_without_endings(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let state = encode_without_retractions(follower)?;
     match follower.retraction_markers() {
         [] => Ok(state),
@@ -323,6 +334,16 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
 /// Decodes a follower's saved state. Returns `None` if the bytes match no format that any build has
 /// written.
 fn decode(bytes: &[u8]) -> Option<LogFollower> {
+    let Some(bytes) = bytes.strip_prefix(FORM_WITH_ENDINGS) else {
+        return decode_without_endings(bytes);
+    };
+    let (endings, state): (_, Vec<u8>) = codec::decode_file(bytes).ok()?;
+    let follower = decode_without_endings(&state)?;
+    let history = follower.order_history().clone().with_endings(endings);
+    Some(follower.with_order_history(history))
+}
+
+fn decode_without_endings(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM_WITH_RETRACTIONS) else {
         return decode_without_retractions(bytes);
     };

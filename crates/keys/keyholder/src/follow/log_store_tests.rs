@@ -10,8 +10,10 @@ use bailiwick_envelope::erasure::EraseIntent;
 use bailiwick_envelope::hold::CapsuleStatement;
 use bailiwick_envelope::index::PeriodIndex;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_envelope::second_look::{LookAction, SecondLook, SecondLookStatement};
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::{IdentityKey, SigningKey, sha256};
 use bailiwick_release_checks::{
     CaseHistory, ForkEvidence, KeyLifecycle, LeafPlace, LogFacts, LogFollower, LoggedCapsules,
@@ -63,6 +65,15 @@ pub(crate) fn leaves(count: u32, reason: &str) -> Vec<OpenedLeaf> {
             };
             let look = SecondLook::sign(look, &SigningKey::from_bytes(&[9; 32]));
             LeafContent::SecondLook(Box::new(look))
+        }
+        11 => {
+            let by = "desk".parse().expect("a name");
+            let order = OrderEnding::subject(Digest([11; 32]));
+            LeafContent::OrderEnding(Box::new(OrderEnding {
+                statement: CaseStatement::unsigned(order, Stated::Withdrawn, by, Timestamp(11)),
+                case: Some(Digest([12; 32])),
+                clerk: None,
+            }))
         }
         _ => LeafContent::Recall {
             request: RequestId(sha256(&number.to_be_bytes()).0),

@@ -110,7 +110,19 @@ impl Orders {
                     self.overtaken.extend(entered_meanwhile(follower, *request));
                 }
                 LeafContent::Statement(statement) if statement.what.ends_order() => {
-                    let open = self.earlier.open_beside(follower, statement.request);
+                    let case = follower.order_history().case(statement.request);
+                    if let Some((logged, _)) = case.and_then(|case| case.order()) {
+                        let open = self
+                            .earlier
+                            .open_beside(follower, logged.ticket.order, None);
+                        self.overtaken.extend(open);
+                    }
+                }
+                LeafContent::OrderEnding(ending) if ending.statement.what.ends_order() => {
+                    let member = &self.member;
+                    let key = member.approver.pseudonyms.get(&member.shard.jurisdiction);
+                    let case = ending.case.zip(key);
+                    let open = self.earlier.open_beside(follower, ending.order(), case);
                     self.overtaken.extend(open);
                 }
                 _ => {}
@@ -306,7 +318,11 @@ impl Orders {
         let Some((case_view, folded)) = view.case.zip(order_history.case(request)) else {
             return Ok(false);
         };
-        Ok(case_view.statements.len() <= folded.statements().len()
+
+        // A view also has the statements about the whole order, which ask for no assessment.
+        let statements = case_view.statements.iter();
+        let own = statements.filter(|statement| statement.request == request);
+        Ok(own.count() <= folded.statements().len()
             && case_view.panel.len() <= folded.panel().len())
     }
 

@@ -5,7 +5,7 @@
 //! Each of them reads what a reviewer's pages show, or hands in a reviewer's own signature.
 
 use bailiwick_api::hold::{DecideHoldByPasskey, ReadHolds, WhichHolds};
-use bailiwick_api::order::ReadFilePart;
+use bailiwick_api::order::{EndOrder, ReadFilePart};
 use bailiwick_api::request::{Decide, FindRequests, LookAgain};
 use bailiwick_calls::proxy::{self, ProxiedCall, ProxiedReply};
 use bailiwick_envelope::hold::SignedHoldDecision;
@@ -17,10 +17,11 @@ use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its
 /// shard.
-const IN_OWN_JURISDICTION: [Procedure; 20] = [
+const IN_OWN_JURISDICTION: [Procedure; 21] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::DecideRetraction,
+    Procedure::EndOrder,
     Procedure::FindRequests,
     Procedure::HasEarlierOwner,
     Procedure::ListRequests,
@@ -99,6 +100,10 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, co
         Procedure::LookAgain => {
             let LookAgain { look, .. } = codec::decode(&call.payload)?;
             ("take-back", format!("{place}/{}", look.statement.request))
+        }
+        Procedure::EndOrder => {
+            let EndOrder { ending, .. } = codec::decode(&call.payload)?;
+            ("reinstate", format!("{place}/{}", ending.order()))
         }
         Procedure::DecideHoldByPasskey => {
             let DecideHoldByPasskey { decision, .. } = codec::decode(&call.payload)?;
@@ -206,6 +211,7 @@ mod tests {
         for procedure in [
             Procedure::Decide,
             Procedure::DecideHoldByPasskey,
+            Procedure::EndOrder,
             Procedure::LookAgain,
         ] {
             assert!(

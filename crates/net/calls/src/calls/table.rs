@@ -139,6 +139,7 @@ calls! {
     SUBMIT_WITH_FILES = SubmitWithFiles: Call<request::SubmitWithFiles, RequestView>;
     SUBMIT_FILE_PART = SubmitFilePart: Call<order::SubmitFilePart, ()>;
     STATE_CASE = StateCase: Call<order::StateCase, RequestView>;
+    END_ORDER = EndOrder: Call<order::EndOrder, ()>;
     DECIDE_PANEL = DecidePanel: Call<order::DecidePanel, RequestView>;
     DECIDE = Decide: Call<request::Decide, RequestView>;
     LOOK_AGAIN = LookAgain: Call<request::LookAgain, RequestView>;

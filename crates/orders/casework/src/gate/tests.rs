@@ -232,19 +232,9 @@ fn no_denial_is_written_once_its_order_has_ended() {
         );
         assert_eq!(said(&facts(&views)), [Outcome::Open]);
 
-        // Only two people's revocation from before the entry lifts another part's ending.
-        for (revokers, at, has_ended) in [
-            (&[][..], before, true),
-            (&["dora", "dora"], before, true),
-            (&["dora", "anna"], after, true),
-            (&["dora", "anna"], before, false),
-        ] {
-            let mut other = with_ending(part("FR", Withdrawn), &what, before);
-            for by in revokers {
-                let by = by.parse().unwrap();
-                let statement = CaseStatement::unsigned(other.id, Stated::Reinstated, by, at);
-                other.case.as_mut().unwrap().statements.push(statement);
-            }
+        // Approvers judge an ending from before the entry, because it may have been revoked.
+        for (at, has_ended) in [(after, true), (before, false)] {
+            let other = with_ending(part("FR", Withdrawn), &what, at);
             let obstacle = letter_about(&facts(&[other, denied.clone()]), &denied).err();
             assert_eq!(obstacle == Some(Obstacle::Ended), has_ended);
         }

@@ -53,7 +53,7 @@ pub fn is_same_answer(first: &RequestView, second: &RequestView) -> bool {
         && is_same_reference(&first.request.reference, &second.request.reference);
     let order = |view: &RequestView| view.case.as_ref().map(|case| case.ticket.order);
 
-    // An unsigned order has another digest in each search and jurisdiction.
+    // Up to 1.7.0, an unsigned order got another id in each search and jurisdiction.
     let is_same_order = (order(first).is_some() && order(first) == order(second))
         || is_search(first)
         || is_search(second)

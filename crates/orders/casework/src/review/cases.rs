@@ -8,10 +8,11 @@ use bailiwick_api::cases::{
 };
 use bailiwick_client::{Cluster, calls};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_policy::searchable;
 use bailiwick_service::http::Problem;
 use bailiwick_types::limits::TEXT_BYTES;
-use bailiwick_types::{Jurisdiction, Name, RequestId, RequestState, ShardId, Timestamp};
+use bailiwick_types::{
+    Jurisdiction, Name, RequestId, RequestState, ShardId, Timestamp, searchable,
+};
 use futures::future::join_all;
 use unicode_normalization::UnicodeNormalization;
 

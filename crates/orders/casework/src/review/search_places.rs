@@ -9,8 +9,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::request::{ListRequests, RequestSummary};
 use bailiwick_client::{Cluster, calls};
-use bailiwick_policy::searchable;
-use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId};
+use bailiwick_types::{Jurisdiction, Name, RequestId, ShardId, searchable};
 use futures::future::join_all;
 
 /// The number of requests that a jurisdiction lists at a time.

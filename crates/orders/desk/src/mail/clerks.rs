@@ -21,6 +21,7 @@ use bailiwick_casework::mail::messages::NewComment;
 use bailiwick_casework::mail::{
     CaseMail, Delivery, MAILED_FILE_BYTES, MailKind, Mailbox, NewMail, SentMail, Sorting, addresses,
 };
+use bailiwick_casework::same_case::is_ended;
 use bailiwick_casework::standing::is_denial;
 use bailiwick_client::intake::read_request;
 use bailiwick_daemon::access::Post;
@@ -381,6 +382,12 @@ pub(crate) async fn send(
         is_noted: false,
         needs_call: false,
     };
+
+    // The records may have been opened before their order ended.
+    let mut views = answered.iter().chain([&view]);
+    if dispatch.has_result() && views.any(|view| is_ended(view, &answered)) {
+        return Err(problem(Refused::ORDER_CHANGED));
+    }
 
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.post(id, dispatch, &file))

@@ -5,7 +5,6 @@
 //! ```text
 //! incoming           an arriving e-mail's sender, its room and its acknowledgement
 //! vaults             what vaults and reviewers are told of a correction or a withdrawal
-//! withdrawals        the statement that an order has been withdrawn
 //! outgoing           the e-mails that wait to be sent, and what becomes of them
 //! logged_entry       whether two people have vouched for an authority's address
 //! socket             the calls of the mail service
@@ -24,7 +23,6 @@ pub(super) mod socket;
 #[cfg(test)]
 mod tests;
 pub(super) mod vaults;
-pub(super) mod withdrawals;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

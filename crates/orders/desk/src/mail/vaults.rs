@@ -20,8 +20,8 @@ use crate::access::attributed;
 use crate::arrivals::no_such_arrival;
 
 /// The pause between two passes, and the longer one after a pass in which the vaults have failed.
-pub(super) const PAUSE: Duration = Duration::from_secs(1);
-pub(super) const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
+pub(crate) const PAUSE: Duration = Duration::from_secs(1);
+pub(crate) const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
 
 impl Desk {
     /// Stops the requests that a change of the case `id` has left without an order.

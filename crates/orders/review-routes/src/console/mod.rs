@@ -8,6 +8,7 @@ mod finding;
 mod holds;
 mod key_holder;
 mod retractions;
+mod revocations;
 mod routes;
 mod second_look;
 #[cfg(test)]

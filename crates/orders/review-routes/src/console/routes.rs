@@ -10,7 +10,7 @@ use bailiwick_keyholder::reviewers::protocol::Question;
 use bailiwick_service::http::{Call, Problem, Route, get, post};
 use bailiwick_types::Name;
 
-use super::{Console, case, decisions, finding, holds, retractions, second_look};
+use super::{Console, case, decisions, finding, holds, retractions, revocations, second_look};
 
 /// Returns all routes.
 pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
@@ -122,6 +122,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "handInSecondLook",
             "Take a decision back that one of this member's reviewers signed.",
             second_look::submit_second_look,
+        ),
+        post(
+            "/v1/cases/{jurisdiction}/{request}/statements",
+            "handInRevocation",
+            "Hand in a reviewer's statement that the request's order has not ended after all.",
+            revocations::submit_revocation,
         ),
     ]
 }

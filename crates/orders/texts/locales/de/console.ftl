@@ -321,6 +321,7 @@ case-look-again = Sehen Sie auf einem anderen Gerät, das Ihre Schlüsseldatei h
 case-leads-to-denial = Es wird nichts herausgegeben. Wird dem Ersuchen stattgegeben, erfährt die Behörde, dass nichts gefunden wurde.
 case-any-records = alle passenden Datensätze
 case-take-back = Meine Entscheidung zurücknehmen
+case-reinstate = Beendigung der Anordnung widerrufen
 case-answers = Ihre Antworten
 case-superseded-answers = Die Antworten zu einer Entscheidung, die Sie zurückgenommen haben
 case-keep-answers = Das Protokoll enthält nur ihre mit einem Zufallswert gebildete Prüfsumme. Haben Sie eine Anmerkung oder Begründung geschrieben, laden Sie sie jetzt herunter: Die Konsole bewahrt dann keine Kopie für eine Prüfung auf.
@@ -988,6 +989,8 @@ desk-validation = Die Datei der bestätigenden Behörde
 desk-state = Festhalten, was geschehen ist
 desk-sign-statement = Erklärung unterschreiben
 desk-ends = Danach wird zu diesem Ersuchen nichts mehr herausgegeben.
+desk-ends-order = Danach wird zu dieser Anordnung in keinem Rechtsraum mehr etwas herausgegeben. Widerrufen können das nur zwei Personen gemeinsam, darunter eine aus der Rechtsprüfung.
+desk-reinstates = Sobald zwei Personen dies binnen 72 Stunden erklärt haben, darunter eine aus der Rechtsprüfung, kann die Anordnung erneut erfasst werden. Sie wird dann neu geprüft.
 desk-unread = Kein Ausschussmitglied hat diese Anordnung gelesen. Sehen Sie in der Anordnung selbst nach, ob sie nicht mehr geheim ist: Nach Ihrer Unterschrift kann jeder davon erfahren.
 desk-look-again = In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Bitten Sie in dieser Zeit ein Ausschussmitglied, auf einem anderen Gerät nachzusehen: Seine Seite zu diesem Ersuchen zeigt, was unterschrieben wurde. Wollten Sie das nicht unterschreiben, ziehen Sie das Ersuchen zurück.
 desk-panel-look-again = In den ersten Minuten nach Ihrer Unterschrift wird nichts herausgegeben. Bitten Sie in dieser Zeit ein Ausschussmitglied, auf einem anderen Gerät nachzusehen: Seine Seite zu diesem Ersuchen zeigt, was unterschrieben wurde. Wollten Sie das nicht unterschreiben, lassen Sie das Ersuchen von der Sachbearbeitung zurückziehen.
@@ -1282,6 +1285,7 @@ facts-notice-settled = Die Person wurde unterrichtet oder darf es jetzt werden
 facts-transcribed = Was eingetragen wurde, entspricht dem Original
 facts-compared = Ich habe die Kennungen und den Zeitraum mit dem Original verglichen, und sie stimmen überein
 facts-withdrawn = Die Behörde hat die Anordnung zurückgezogen
+facts-reinstated = Die Anordnung ist doch nicht beendet
 
 ## forms: The texts that several of the office's pages share.
 

@@ -434,6 +434,7 @@ case-look-again = Look again on another device that has your key file: its Baili
 case-leads-to-denial = Nothing will be released. If the request passes, the authority is told that nothing was found.
 case-any-records = any matching records
 case-take-back = Take my decision back
+case-reinstate = Revoke the order's ending
 case-answers = Your answers
 case-superseded-answers = The answers of a decision that you took back
 case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.
@@ -1248,6 +1249,8 @@ desk-sign-statement = Sign your statement
 
 # The warning for a statement that stops any further disclosure.
 desk-ends = After that, nothing more is disclosed for this request.
+desk-ends-order = After that, nothing more is disclosed for this order, in any jurisdiction. Only two people together can revoke it, and one of them must be a legal reviewer.
+desk-reinstates = Once two people have stated this within 72 hours, and one of them is a legal reviewer, the order can be entered again. It is then judged anew.
 
 # The warning before a user ends the secrecy of an order that no approver has read.
 desk-unread = No committee member has read this order. Check in the order itself that it is no longer secret: once you have signed, anybody may learn of it.
@@ -1598,6 +1601,7 @@ facts-notice-settled = The person has been told, or may be told
 facts-transcribed = What was entered says what the original says
 facts-compared = I have compared the targets and the period with the original, and they match
 facts-withdrawn = The authority has withdrawn the order
+facts-reinstated = The order has not ended after all
 
 ## forms: The texts that several of the office's pages share.
 

@@ -321,6 +321,7 @@ case-look-again = Vérifiez sur un autre appareil qui contient votre fichier de 
 case-leads-to-denial = Aucune donnée ne sera communiquée. Si la demande est acceptée, l'autorité apprend que rien n'a été trouvé.
 case-any-records = toutes les données correspondantes
 case-take-back = Retirer ma décision
+case-reinstate = Révoquer la fin de l'injonction
 case-answers = Vos réponses
 case-superseded-answers = Les réponses d'une décision que vous avez retirée
 case-keep-answers = Le journal n'en contient qu'une empreinte salée. Si vous avez rédigé une remarque ou une motivation, téléchargez-les maintenant : la console n'en garde alors aucune copie pour un audit.
@@ -984,6 +985,8 @@ desk-validation = Le fichier de l'autorité de validation
 desk-state = Déclarer ce qui s'est passé
 desk-sign-statement = Signer votre déclaration
 desk-ends = Plus rien ne sera alors communiqué pour cette demande.
+desk-ends-order = Plus rien ne sera alors communiqué pour cette injonction, dans aucune juridiction. Seules deux personnes, dont une du contrôle juridique, peuvent ensemble revenir sur cette déclaration.
+desk-reinstates = Dès que deux personnes, dont une du contrôle juridique, l'ont déclaré en 72 heures, l'injonction peut être saisie de nouveau. Elle est alors réexaminée.
 desk-unread = Aucun membre d'un comité n'a lu cette injonction. Vérifiez dans l'injonction elle-même qu'elle n'est plus secrète : après votre signature, tout le monde peut en prendre connaissance.
 desk-look-again = Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour demander à un membre d'un comité de vérifier sur un autre appareil : sa page de cette demande montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, retirez la demande.
 desk-panel-look-again = Aucune donnée n'est communiquée dans les premières minutes qui suivent votre signature. Profitez-en pour demander à un membre d'un comité de vérifier sur un autre appareil : sa page de cette demande montre ce qui a été signé. Si ce n'est pas ce que vous vouliez signer, faites retirer la demande par une personne chargée de la saisie.
@@ -1278,6 +1281,7 @@ facts-notice-settled = La personne a été informée, ou peut l'être
 facts-transcribed = Ce qui a été saisi est conforme à l'original
 facts-compared = J'ai comparé les cibles et la période à l'original, et elles sont conformes
 facts-withdrawn = L'autorité a retiré l'injonction
+facts-reinstated = L'injonction n'a finalement pas pris fin
 
 ## forms: The texts that several of the office's pages share.
 

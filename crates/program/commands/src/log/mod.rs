@@ -471,6 +471,18 @@ fn describe(content: &LeafContent) -> String {
             let how = how_signed(stated.is_by_passkey());
             format!("{} states: {what}{how}", stated.by)
         }
+        LeafContent::OrderEnding(ending) => {
+            let stated = &ending.statement;
+            let clerk = ending.clerk.iter().map(|clerk| format!(" for {clerk}"));
+            format!(
+                "{}{} states about the order {}: {}{}",
+                stated.by,
+                String::from_iter(clerk),
+                ending.order().short(),
+                stated.what.as_str(),
+                how_signed(stated.is_by_passkey())
+            )
+        }
         LeafContent::Assessment(assessment) => {
             let word = assessment.disposition.as_str();
             format!("{} {} says {word}", assessment.role, assessment.slot)

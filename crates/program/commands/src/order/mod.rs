@@ -561,10 +561,12 @@ fn build_request(
     make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
 ) -> Result<Entered, Failure> {
     let (order, _) = read_package(&ask.package).map_err(|error| order_failure(file, &error))?;
+    let first = profile.keyed_jurisdictions().min().unwrap_or(jurisdiction);
     let entry = Entry {
         custody: &profile.policy(jurisdiction, None)?,
         forum: &profile.forum_policy(order.forum, jurisdiction)?,
         pseudonyms: &pseudonym_key(profile, jurisdiction)?,
+        naming_key: &pseudonym_key(profile, first)?,
         entered_by: profile.name.clone(),
         recipient,
         now: bailiwick_client::now(),

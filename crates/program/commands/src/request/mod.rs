@@ -6,11 +6,11 @@
 
 pub mod accounts;
 mod denial;
+mod ending;
 pub mod letter;
 mod letter_order;
 mod narrow;
 pub mod new;
-mod other_parts;
 mod outline;
 pub mod search;
 pub mod state;

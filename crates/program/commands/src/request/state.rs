@@ -17,7 +17,7 @@ use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use clap::{Args, ValueEnum};
 
-use super::other_parts;
+use super::ending;
 use crate::caller::Caller;
 use crate::confirmation::ensure_yes;
 use crate::display::{show, summary};
@@ -118,14 +118,17 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
 
     let remedy = "run it again once this has happened";
     ensure_yes(options.yes, &question, "nothing was signed", remedy)?;
+    if what.is_about_order() {
+        return ending::state(caller, &key, &view, what).await;
+    }
+
     let speaker = Speaker::new(caller.cluster.clone(), caller.profile.name.clone(), key);
     let after = speaker
-        .state(view.request.jurisdiction, view.id, what.clone())
+        .state(view.request.jurisdiction, view.id, what)
         .await
         .or_fail("could not submit the statement")?;
     show(&after, caller.output);
-
-    other_parts::state(caller, &speaker, &view, &what).await
+    Ok(())
 }
 
 /// Refuses a `notice-settled` statement, which says that the subject may be informed, while the

@@ -354,8 +354,8 @@ features! {
     /// An end that is stored only if it concerns a number is also stored for a retracted one.
     EndsOfRetractedNumbers = 22,
 
-    /// An order can be annulled at any time. An ending stops every request of its order that is not
-    /// delivered. People can revoke it.
+    /// An order can be annulled at any time. An ending names a whole order, and stops each of its
+    /// requests that is not delivered. People can revoke it.
     OrderEndings = 23,
     /// A person can state that the desk's mailbox has no e-mail that changes an order.
     MailboxChecks = 23,

@@ -19,6 +19,7 @@ use bailiwick_envelope::hold::{HoldDecision, SignedHoldDecision};
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
 use bailiwick_envelope::order::FilePart;
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
 use bailiwick_envelope::proposal::{Change, PolicyStatement};
@@ -670,6 +671,8 @@ pub enum CommandBody {
     /// An operator declares that an earlier cluster's records since this time are lost, or that
     /// none are.
     DeclareLoss(Option<Timestamp>),
+    /// A person or a service states that an order has ended, or a person that it stands.
+    EndOrder(Box<OrderEnding>),
 }
 
 impl CommandBody {

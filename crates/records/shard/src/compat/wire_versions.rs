@@ -53,13 +53,6 @@ impl CommandBody {
             Self::StateCase { statement }
             | Self::Vouch { statement }
             | Self::StateByPasskey { statement, .. }
-                if statement.what == Stated::Reinstated =>
-            {
-                Feature::OrderEndings
-            }
-            Self::StateCase { statement }
-            | Self::Vouch { statement }
-            | Self::StateByPasskey { statement, .. }
                 if statement.what == Stated::MailboxChecked =>
             {
                 Feature::MailboxChecks
@@ -196,6 +189,7 @@ impl CommandBody {
                 Feature::Extensions
             }
             Self::RecordLoss { .. } => Feature::Losses,
+            Self::EndOrder(_) => Feature::OrderEndings,
             Self::DeclareLoss(_) => Feature::DeclaredLosses,
             Self::Residency(_) => Feature::Residency,
             Self::Retraction(_) => Feature::Retractions,

@@ -237,6 +237,7 @@ pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, 
         Wire::Freeze { reason } => Job::Freeze { reason },
         Wire::Unfreeze => Job::Unfreeze,
         Wire::DeclareTheft(theft) => Job::DeclareTheft(theft),
+        Wire::EndOrder(ending) => Job::EndOrder(ending),
         Wire::DeclareLoss(since) => Job::DeclareLoss(since),
         // `apply` has already handled this command, unless it came inside a signed one.
         Wire::RecordLoss { .. } => return Err(Rejection::Malformed.into()),

@@ -44,7 +44,7 @@ kinds! {
     EraseSubject, DeleteAccount, PurgeErased, Retraction, Forget, SetPartitions, Grow, CopyLayout,
     MirrorHome, InstallCertificate, CopyRosterUpdate, ProveHome, FreezePart, RecordRoots,
     KeepRecords, AllowDeletion, BeginAnew, SignContinuation, Pad, OpenReportPeriod,
-    EnterRetraction, DeclareLoss,
+    EnterRetraction, DeclareLoss, EndOrder,
 }
 
 /// Returns the kind of job that a command asks of a shard, and changes nothing. Returns `None` if

@@ -21,6 +21,7 @@ use bailiwick_envelope::header::SessionHeader;
 use bailiwick_envelope::hold::{HoldOrder, SignedHoldDecision};
 use bailiwick_envelope::offer::{KeyOffer, LoggedUpdate};
 use bailiwick_envelope::order::{FilePart, SealedFile};
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::partition::{HomeState, KeptScope, PartitionRoot};
 use bailiwick_envelope::preservation::HoldOrigin;
@@ -147,6 +148,7 @@ pub(crate) enum Job {
         service: Option<Name>,
         rules: StatementRules,
     },
+    EndOrder(Box<OrderEnding>),
     DecidePanel(Box<PanelDecision>),
     Decide(Box<Approval>),
     LookAgain(Box<SecondLook>),

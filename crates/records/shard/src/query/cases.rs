@@ -8,9 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order::CASE_NUMBER_PART;
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_policy::searchable;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Name, RequestId, RequestState, Timestamp};
+use bailiwick_types::{Name, RequestId, RequestState, Timestamp, searchable};
 
 use super::requests::{MIN_ID_PREFIX_DIGITS, by_request, request_view};
 use crate::cases::order_files::part_key;

@@ -88,6 +88,7 @@ pub use crate::records::stored_blocks::is_counted as counts_blocks;
 pub use crate::report::further_parts::is_counted;
 pub use crate::report::tally::quarter as report_period;
 pub use crate::requests::awaiting_release;
+pub use crate::requests::order_endings::ended_requests;
 pub use crate::requests::timers::{is_due as is_timer_due, next_timer};
 pub use crate::requests::triage_people::refused_clearance;
 pub use crate::requests::triage_row::awaiting_assessment;

@@ -12,6 +12,7 @@ use bailiwick_envelope::index::{IndexedSubject, ShownSubject};
 use bailiwick_envelope::order::{SealedDocument, SealedFile};
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::search::SearchToken;
+use bailiwick_envelope::statement::CaseStatement;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::MESSAGE_BYTES;
 use bailiwick_types::store::{ReadStore, StoreError, Table};
@@ -27,13 +28,12 @@ use crate::cases::order_files::{PARTS_MARK, part_key};
 use crate::keys::certificates as certificate_rows;
 use crate::records::indexes;
 use crate::requests::{
-    self as request_rows, awaited, decisions, evidence as pages, parts, searches, triage_row,
+    self as request_rows, awaited, decisions, evidence as pages, order_endings, parts, searches,
+    triage_row,
 };
 use crate::state::PAGE;
 use crate::state::rows::{RequestRow, array, corrupt, parse, read_required, rows_between};
-use crate::state::tables::{
-    CASES, DOCUMENTS, FILES, OPEN_REQUESTS, REQUEST_NUMBERS, REQUESTS, copy_key,
-};
+use crate::state::tables::{DOCUMENTS, FILES, OPEN_REQUESTS, REQUEST_NUMBERS, REQUESTS, copy_key};
 use crate::view::ReleaseQuorum;
 
 /// An upper bound in bytes on the proofs for one subject in an index, or for one erasure.
@@ -154,11 +154,16 @@ pub(super) fn request_view(
         row.releases.clone()
     };
 
+    let about_order = match &case {
+        Some(case) => order_endings::statements_since(store, case, row.leaf_index)?,
+        None => Vec::new(),
+    };
+
     Ok(RequestView {
         id,
         state: row.state,
         awaited,
-        case: case.and_then(|case| case_view(&row, case)),
+        case: case.and_then(|case| case_view(&row, case, about_order)),
         rosters: row.roster_references(),
         request: row.request,
         logged_at: row.logged_at,
@@ -195,7 +200,7 @@ fn awaited_after_statement(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited
         .collect()
 }
 
-fn case_view(row: &RequestRow, case: CaseRow) -> Option<CaseView> {
+fn case_view(row: &RequestRow, case: CaseRow, about_order: Vec<CaseStatement>) -> Option<CaseView> {
     Some(CaseView {
         decide_by: case.decide_by(row),
         ticket: case.ticket?,
@@ -209,6 +214,7 @@ fn case_view(row: &RequestRow, case: CaseRow) -> Option<CaseView> {
             .statements
             .into_iter()
             .map(|known| known.statement)
+            .chain(about_order)
             .collect(),
         panel: case.panel.into_iter().map(|known| known.vote).collect(),
     })
@@ -359,7 +365,7 @@ pub fn requests_about(
     now: Timestamp,
 ) -> Result<(Vec<RequestView>, bool), StoreError> {
     let order_requests = match order {
-        Some(order) => requests_of_order(store, order)?,
+        Some(order) => triage_row::requests_of_order(store, order)?,
         None => BTreeSet::new(),
     };
     if subjects.is_empty() {
@@ -424,21 +430,6 @@ fn requests_where(
             .map(|(id, row)| is_asked(&id, &row).then_some(row))
             .transpose()
     })
-}
-
-/// Returns the ids of the requests whose ticket names the order with this digest.
-fn requests_of_order(
-    store: &dyn ReadStore,
-    order: Digest,
-) -> Result<BTreeSet<RequestId>, StoreError> {
-    let mut requests = BTreeSet::new();
-    for found in by_request::<CaseRow>(store, CASES) {
-        let (id, case) = found?;
-        if case.ticket.is_some_and(|ticket| ticket.order == order) {
-            requests.insert(id);
-        }
-    }
-    Ok(requests)
 }
 
 /// Returns the views of the latest `limit` of these requests, oldest first, and whether any were

@@ -14,6 +14,7 @@ pub(crate) mod history;
 pub(crate) mod intake_notes;
 pub(crate) mod objections;
 pub mod office_queue;
+pub(crate) mod order_endings;
 pub(crate) mod parts;
 pub mod queue;
 pub(crate) mod recall;

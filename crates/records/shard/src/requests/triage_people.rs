@@ -22,7 +22,7 @@ use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Name, RequestState, Timestamp};
 
 use super::triage::{advance, case_outcome, check_pending, illegal_event, load, load_any};
-use super::{empty, endings, intake_notes, recall, triage_row, unanswered};
+use super::{empty, endings, intake_notes, order_endings, recall, triage_row, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
@@ -58,13 +58,6 @@ pub(crate) fn record_statement(
     service: Option<Name>,
     rules: StatementRules,
 ) -> Result<Outcome, Stop> {
-    if statement.what == Stated::Reinstated {
-        let (row, case) = load_any(machine, &statement.request)?;
-        check_speaker(machine, &case, &statement, service.as_ref())?;
-        check_revoker(machine, &case, &statement)?;
-        return endings::record_revocation(machine, &row, case, statement);
-    }
-
     if statement.what.ends_order()
         && let Some((row, Some(case))) =
             requests::load_at(machine.reader(), &statement.request, machine.stamp)?
@@ -158,7 +151,7 @@ pub(crate) fn record_statement(
         apply_statement(&row, &mut case, &statement, rules, machine.stamp)?
     };
     let what = statement.what.as_str();
-    let ends_order = statement.what.ends_order();
+    let ending = Some(statement.what.clone()).filter(Stated::ends_order);
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push(LoggedStatement {
         statement,
@@ -182,8 +175,8 @@ pub(crate) fn record_statement(
 
     let order = case.ticket.as_ref().map(|ticket| ticket.order);
     requests::save_with(machine, &row, case)?;
-    if ends_order {
-        endings::stop_order(machine, &row, order, what)?;
+    if let Some(ending) = ending {
+        order_endings::stop_requests(machine, order, &ending)?;
     }
     Ok(case_outcome(leaf_index, &row))
 }
@@ -313,26 +306,6 @@ fn is_by_reviewer(
         }
     }
     Ok(false)
-}
-
-/// Checks that a revocation comes from a reviewer, or from a person who may state a withdrawal. An
-/// intake service could otherwise fill a request's row under invented names.
-fn check_revoker(
-    machine: &Machine<'_>,
-    case: &CaseRow,
-    statement: &CaseStatement,
-) -> Result<(), Stop> {
-    let right = Right::States(Stated::Withdrawn.as_str());
-    let grant = Grant::new(right, statement.by.clone(), statement.key);
-    let is_caseworker =
-        root(machine.reader())?.is_none_or(|root| root.signers.grants.contains(&grant));
-    if is_caseworker || is_by_reviewer(machine, case, statement)? {
-        return Ok(());
-    }
-
-    let by = statement.by.clone();
-    let what = statement.what.as_str().to_owned();
-    Err(SignerRejection::Statement { by, what }.into())
 }
 
 /// Checks that the root allows this person to make the statement, and that the request has not

@@ -1,16 +1,19 @@
 //! Loads and stores a request's [`CaseRow`], applies its deadlines, and keeps its indexes up to
 //! date.
 
+use std::collections::BTreeSet;
+
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RequestId, Role, Slot, Timestamp};
+use bailiwick_types::{Digest, RequestId, Role, Slot, Timestamp};
 
 use crate::cases::case_row::{AskedApprover, CaseRow, LoggedAssessment, reading_state};
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
-use crate::state::rows::{RequestRow, array, read, write};
+use crate::state::PAGE;
+use crate::state::rows::{RequestRow, array, parse, read, rows_between, write};
 use crate::state::tables::{CASES, NOTICES, TIMERS, TRIAGE, member_key, timer_key};
 
 /// Applies the deadlines that have passed by `now` to a request with a ticket, and returns the
@@ -188,4 +191,20 @@ pub fn awaiting_assessment(
         Ok((RequestId(array(TRIAGE, rd)?), turn))
     };
     rows.iter().map(asked).collect()
+}
+
+/// Returns the ids of the requests whose ticket names the order with this id.
+pub(crate) fn requests_of_order(
+    store: &dyn ReadStore,
+    order: Digest,
+) -> Result<BTreeSet<RequestId>, StoreError> {
+    let mut requests = BTreeSet::new();
+    for row in rows_between(store, CASES, Vec::new(), None, PAGE) {
+        let (id, case) = row?;
+        let case: CaseRow = parse(CASES, &case)?;
+        if case.ticket.is_some_and(|ticket| ticket.order == order) {
+            requests.insert(RequestId(array(CASES, &id)?));
+        }
+    }
+    Ok(requests)
 }

@@ -43,6 +43,7 @@
 //! 32    -    OPEN_REQUESTS     number u32                                   rd 32
 //! 33    -    AWAITING          role u8 | slot u8 | number u32               rd 32
 //! 34    -    ORDERS            H(forum, authority, reference) 32 | number u32   rd 32
+//! 225   -    ORDER_ENDINGS     order 32 | number u32                        EndingRow
 //! 35    -    DOCUMENTS         rd 32 | role u8 | slot u8                     the member's sealed copy
 //! 36    -    SELECTIONS        rd 32 | index u32                            period u32 | position 8 | x 32
 //! 37    -    PARTS             rd 32                                        PartRow
@@ -201,6 +202,7 @@ pub(crate) const REQUEST_NUMBERS: Table = Table::new(31);
 pub(crate) const OPEN_REQUESTS: Table = Table::new(32);
 pub(crate) const AWAITING: Table = Table::new(33);
 pub(crate) const ORDERS: Table = Table::new(34);
+pub(crate) const ORDER_ENDINGS: Table = Table::new(225);
 pub(crate) const DOCUMENTS: Table = Table::new(35);
 pub(crate) const SELECTIONS: Table = Table::new(36);
 pub(crate) const PARTS: Table = Table::new(37);

@@ -362,6 +362,10 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
         ("operator", CommandBody::Unfreeze),
         ("operator", CommandBody::RecordLoss { from: START }),
         ("operator", CommandBody::DeclareLoss(Some(START))),
+        (
+            "intake-1",
+            world.about_order(Digest([77; 32]), "intake-1", Stated::Withdrawn),
+        ),
         ("edge-1", crate::unconfirmed::over_budget(world)),
         ("operator", CommandBody::AcceptEndings(world.now)),
         ("vault-1", CommandBody::ConfirmEndings),

@@ -7,6 +7,7 @@ use bailiwick_envelope::approval::{Decision, DecisionSignature};
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment, CaseTerms, ReviewQuorum};
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::order::SealedDocument;
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
@@ -223,6 +224,19 @@ impl World {
 
     pub fn case_statement(&self, id: RequestId, by: &str, what: Stated) -> CaseStatement {
         CaseStatement::sign(id, what, name(by), self.now, &person(by))
+    }
+
+    /// Returns the command with which `by` states something about a whole order.
+    pub fn about_order(&self, order: Digest, by: &str, what: Stated) -> CommandBody {
+        CommandBody::EndOrder(Box::new(OrderEnding {
+            statement: self.case_statement(OrderEnding::subject(order), by, what),
+            case: None,
+            clerk: None,
+        }))
+    }
+
+    pub fn end_order(&mut self, order: Digest, by: &str, what: Stated) -> Outcome {
+        self.by(by, self.about_order(order, by, what))
     }
 
     pub fn say(&mut self, id: RequestId, by: &str, what: Stated) -> Outcome {

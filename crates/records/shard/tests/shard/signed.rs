@@ -713,6 +713,27 @@ fn a_listed_intake_service_states_a_withdrawal_once_the_request_is_no_longer_ope
 }
 
 #[test]
+fn only_a_listed_caseworker_or_service_ends_an_order() {
+    let (mut world, _) = triaged(TicketPriority::Routine);
+    world.adopt();
+    let mut grants = staff();
+    grants.insert(grant(Right::States("withdrawn"), "intake-3"));
+    trust(&mut world, grants);
+
+    for (by, what, is_accepted) in [
+        ("intake-1", Stated::Annulled, true),
+        ("intake-1", Stated::Reinstated, false),
+        ("intake-2", Stated::Withdrawn, false),
+        ("intake-3", Stated::Annulled, false),
+        ("intake-3", Stated::Withdrawn, true),
+        ("intake-3", Stated::Reinstated, true),
+    ] {
+        let outcome = world.end_order(Digest([1; 32]), by, what.clone());
+        assert_eq!(outcome == Outcome::Accepted, is_accepted, "{by}: {what:?}");
+    }
+}
+
+#[test]
 fn only_a_listed_caseworker_ends_a_case() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     world.seat_panel();

@@ -3,7 +3,9 @@
 //! rights panel decide. The vault never decrypts an order.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::order::{Assess, DecidePanel, ReadFilePart, ReadFiles, ReadOrder, StateCase};
+use bailiwick_api::order::{
+    Assess, DecidePanel, EndOrder, ReadFilePart, ReadFiles, ReadOrder, StateCase,
+};
 use bailiwick_api::request::{Decide, LookAgain, RecallRequest};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::IdentityKey;
@@ -127,6 +129,31 @@ impl Vault {
 
         self.change_case(&CallContext { peer, ..*call }, shard, request, body)
             .await
+    }
+
+    /// Logs an order's ending or its revocation, and drops the partials of the requests that it has
+    /// stopped.
+    pub(crate) async fn end_order(
+        &self,
+        call: &CallContext<'_>,
+        message: EndOrder,
+    ) -> Result<(), Refusal> {
+        let EndOrder { shard, ending } = message;
+        let order = ending.order();
+
+        // A desk cannot speak for another service.
+        self.statement_author(call.peer, shard, &ending.statement)
+            .await?;
+        self.propose(call, shard, CommandBody::EndOrder(Box::new(ending)))
+            .await?;
+
+        let ended = self
+            .query(shard, move |store| query::ended_requests(store, order))
+            .await?;
+        for request in &ended {
+            self.spool.remove(request);
+        }
+        Ok(())
     }
 
     /// Refuses one person's statement that the enforcing authority has cleared an order, if that

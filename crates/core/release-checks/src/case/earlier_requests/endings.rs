@@ -8,25 +8,21 @@
 //! something, so the approver checks those signatures by its own trust file.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::case::Ending;
-use bailiwick_policy::searchable;
-use bailiwick_types::{RequestId, Role, Timestamp};
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_threshold::pseudonym::case_hash;
+use bailiwick_types::{Digest, RequestId, Timestamp};
 
-use super::{EarlierRequests, has_same_order, requests_logged_before};
+use super::revocations::is_revoked;
+use super::{EarlierRequest, EarlierRequests, has_same_order, requests_logged_before};
 use crate::case::CaseSources;
 use crate::facts::LeafPlace;
 use crate::follower::LogFollower;
 use crate::order_history::CaseHistory;
-use crate::trust::JurisdictionTrust;
-
-/// The time within which the two statements of a revocation must be signed.
-const REVOCATION_TIME: Duration = Duration::from_hours(72);
-/// How far a signer's clock may be behind the log's.
-const CLOCK_SLACK: Duration = Duration::from_mins(5);
 
 /// The endings in a jurisdiction's log, as they concern one request.
 #[derive(Default)]
@@ -36,6 +32,9 @@ pub(crate) struct Endings {
     ended: BTreeSet<RequestId>,
     /// The other requests with an ending that is in force, and concerns the request.
     concerning: BTreeMap<RequestId, Ending>,
+    /// The gravest ending in force that names the request's own order or case. The ended order may
+    /// have no other request in this log.
+    of_whole_orders: Option<Ending>,
     /// Where each of those endings stands in the log.
     places: Vec<LeafPlace>,
     /// The deadlines of earlier entries that may have the request's order, and lack a validation.
@@ -52,12 +51,13 @@ struct OrderEnd {
 }
 
 impl Endings {
-    /// Collects the endings for `request`, whose order was issued at `issued_at`. `validation_due`
-    /// returns the deadline of an earlier entry, if neither that entry nor `request` has the
-    /// validation that it needs.
+    /// Collects the endings for `request`, whose case has the hash `own_case`, and whose order was
+    /// issued at `issued_at`. `validation_due` returns the deadline of an earlier entry, if neither
+    /// that entry nor `request` has the validation that it needs.
     pub(crate) fn collect(
         sources: &CaseSources<'_>,
         request: &DisclosureRequest,
+        own_case: Digest,
         issued_at: Timestamp,
         validation_due: impl Fn(&CaseHistory) -> Option<Timestamp>,
     ) -> Self {
@@ -85,7 +85,7 @@ impl Endings {
             }
             endings.ended.extend(stopped_with(follower, *id, case));
 
-            for end in stated_ends(case, sources.trust).chain(overdue.map(OrderEnd::overdue)) {
+            for end in stated_ends(sources, case).chain(overdue.map(OrderEnd::overdue)) {
                 // The very same order is no new one, even if it is dated ahead.
                 let ending = match (is_same_order, end.is_objection) {
                     (true, false) => Ending::SameOrder,
@@ -99,7 +99,39 @@ impl Endings {
             }
         }
 
+        endings.add_whole_orders(sources, own_id, own_case, issued_at);
         endings
+    }
+
+    /// Adds the endings that name the order of the request `own_id`, or the hash of its case.
+    fn add_whole_orders(
+        &mut self,
+        sources: &CaseSources<'_>,
+        own_id: RequestId,
+        own_case: Digest,
+        issued_at: Timestamp,
+    ) {
+        let history = sources.follower.order_history();
+        let own_order = history.case(own_id).and_then(CaseHistory::order_id);
+        for (logged, place) in history.endings() {
+            let statement = &logged.statement;
+            let dated = statement.at.min(place.logged_at);
+            let ending = match (Some(logged.order()) == own_order, &statement.what) {
+                (_, what) if !what.ends_order() => continue,
+                // The log that had the objection's request is gone, and so is its scope.
+                (true, Stated::EnforcingObjected) => Ending::SameCase,
+                (true, _) => Ending::SameOrder,
+                (false, _) if logged.case == Some(own_case) && issued_at <= dated => {
+                    Ending::SameCase
+                }
+                (false, _) => continue,
+            };
+
+            if !is_revoked(sources, logged.order(), statement, *place) {
+                self.of_whole_orders = self.of_whole_orders.into_iter().chain([ending]).min();
+                self.places.push(*place);
+            }
+        }
     }
 
     /// Returns whether the order of another request in the case has ended since its entry. Its
@@ -109,8 +141,13 @@ impl Endings {
     }
 
     /// Returns what the ending of another request's order means for this request.
-    pub(super) fn of(&self, other: RequestId) -> Option<Ending> {
+    pub(super) fn through(&self, other: RequestId) -> Option<Ending> {
         self.concerning.get(&other).copied()
+    }
+
+    /// Returns what the endings that name the request's own order or case mean for it.
+    pub(super) fn of_whole_orders(&self) -> Option<Ending> {
+        self.of_whole_orders
     }
 
     /// Returns the first deadline for a validation that was still running at `entered_at`, among
@@ -129,14 +166,29 @@ impl Endings {
 }
 
 impl EarlierRequests {
-    /// Returns the orders that may be in the case of the request `ended`, and may still be open.
-    /// They were assessed without its ending, so the approver must look at them again.
-    pub fn open_beside(&self, follower: &LogFollower, ended: RequestId) -> Vec<RequestId> {
-        let authority = |id: RequestId| {
-            let (order, _) = follower.order_history().case(id)?.order()?;
-            Some(&order.ticket.authority)
+    /// Returns the orders that may be in the case of the ended `order`, and may still be open. They
+    /// were assessed without its ending, so the approver must look at them again. `case` is the hash
+    /// that the ending has, with the key under which it was made.
+    pub fn open_beside(
+        &self,
+        follower: &LogFollower,
+        order: Digest,
+        case: Option<(Digest, &PseudonymKey)>,
+    ) -> Vec<RequestId> {
+        let orders = follower.order_history();
+        let ended: Vec<Option<&EarlierRequest>> = orders
+            .requests_for(order)
+            .map(|id| self.requests.get(&id))
+            .collect();
+
+        let may_be_of_case = |open: &EarlierRequest| {
+            let has_hash = |(hash, key): (Digest, &PseudonymKey)| {
+                hash == case_hash(key, &open.authority, &open.reference)
+            };
+            let is_beside =
+                |ended: &EarlierRequest| open.has_case(&ended.authority, &ended.reference);
+            case.is_some_and(has_hash) || ended.iter().any(|ended| ended.is_none_or(is_beside))
         };
-        let reference = |id: RequestId| Some(searchable(&self.requests.get(&id)?.reference));
 
         follower
             .facts()
@@ -144,15 +196,12 @@ impl EarlierRequests {
             .filter(|(_, history)| {
                 history.refusal().is_none()
                     && history.recall().is_none()
-                    && !history.has_released_records()
+                    && history.releases().is_empty()
             })
             .map(|(id, _)| *id)
-            .filter(|id| authority(*id).is_some_and(|own| Some(own) == authority(ended)))
+            .filter(|id| orders.case(*id).and_then(CaseHistory::order_id).is_some())
             .filter(|id| !self.has_lapsed(*id, follower, follower.log_time()))
-            .filter(|id| {
-                let known = reference(*id).zip(reference(ended));
-                known.is_none_or(|(own, other)| own == other)
-            })
+            .filter(|id| self.requests.get(id).is_none_or(may_be_of_case))
             .collect()
     }
 }
@@ -170,82 +219,67 @@ impl OrderEnd {
     }
 }
 
-/// Returns the request `id` if an ending was stated about it, and the requests for the same order
-/// that were entered before that.
+/// Iterates over the statements that have ended a request's order, even if they were revoked. They
+/// name either the request or the whole order.
+fn statements_that_end<'a>(
+    follower: &'a LogFollower,
+    case: &'a CaseHistory,
+) -> impl Iterator<Item = (&'a CaseStatement, LeafPlace)> {
+    // An objection is among the whole orders' endings only if its request is gone.
+    let is_about_order = |ending: &OrderEnding| {
+        Some(ending.order()) == case.order_id() && ending.statement.what.is_about_order()
+    };
+    let about_order = follower
+        .order_history()
+        .endings()
+        .iter()
+        .filter(move |(ending, _)| is_about_order(ending))
+        .map(|(ending, place)| (&ending.statement, *place));
+
+    case.statements()
+        .iter()
+        .map(|(statement, place)| (statement, *place))
+        .chain(about_order)
+        .filter(|(statement, _)| statement.what.ends_order())
+}
+
+/// Returns the requests for the order of the request `id` that were entered before its last ending.
 fn stopped_with(follower: &LogFollower, id: RequestId, case: &CaseHistory) -> Vec<RequestId> {
-    let mut statements = case.statements().iter();
-    let Some((_, ending)) = statements.rfind(|(statement, _)| statement.what.ends_order()) else {
+    let places = statements_that_end(follower, case).map(|(_, place)| place);
+    let Some(ending) = places.max_by_key(|place| place.index) else {
         return Vec::new();
     };
-    requests_logged_before(follower, *ending)
+    requests_logged_before(follower, ending)
         .map(|(other, _)| other)
         .filter(|other| *other == id || has_same_order(follower, *other, id))
         .collect()
 }
 
-/// Iterates over the statements that have ended a request's order, and have not been revoked.
-fn stated_ends(case: &CaseHistory, trust: &JurisdictionTrust) -> impl Iterator<Item = OrderEnd> {
-    // A signer's wrong clock must not date an ending before its request.
-    let entered_at = case.order().map(|(_, place)| place.logged_at);
-    case.statements()
-        .iter()
+/// Iterates over the endings of a request's order that have not been revoked.
+fn stated_ends<'a>(
+    sources: &'a CaseSources<'_>,
+    case: &'a CaseHistory,
+) -> impl Iterator<Item = OrderEnd> {
+    statements_that_end(sources.follower, case)
         .filter(move |(statement, place)| {
-            statement.what.ends_order() && !is_revoked(case, *place, trust)
+            let order = case.order_id();
+            !order.is_some_and(|order| is_revoked(sources, order, statement, *place))
         })
-        .map(move |(statement, place)| OrderEnd {
-            is_objection: statement.what == Stated::EnforcingObjected,
-            place: *place,
-            dated: statement
-                .at
-                .min(place.logged_at)
-                .max(entered_at.unwrap_or_default()),
-        })
-}
-
-/// Returns whether, after the leaf `ending`, a reviewer of the legal-review committee and another
-/// reviewer or caseworker have stated that the order stands.
-fn is_revoked(case: &CaseHistory, ending: LeafPlace, trust: &JurisdictionTrust) -> bool {
-    let is_legal = |statement: &CaseStatement| trust.is_by_reviewer(Role::LegalReview, statement);
-    let is_trusted = |statement: &CaseStatement| {
-        is_legal(statement)
-            || trust.is_by_reviewer(Role::Workflow, statement)
-            || trust.is_by_caseworker(statement)
-    };
-
-    // A vault could log the revocation of an earlier ending again, or keep a signature for later.
-    let is_fresh = |statement: &CaseStatement| {
-        ending.logged_at <= statement.at.plus(CLOCK_SLACK)
-            && !case
-                .statements()
-                .iter()
-                .any(|(known, place)| place.index < ending.index && statement.repeats(known))
-    };
-
-    let revocations: Vec<&CaseStatement> = case
-        .statements()
-        .iter()
-        .map(|(statement, _)| statement)
-        .filter(|statement| {
-            statement.what == Stated::Reinstated
-                && is_fresh(statement)
-                && is_trusted(statement)
-                && statement.verify_in(trust.origin()).is_ok()
-        })
-        .collect();
-
-    revocations
-        .iter()
-        .filter(|statement| is_legal(statement))
-        .any(|legal| {
-            revocations.iter().any(|other| {
-                other.by != legal.by
-                    && other.key != legal.key
-                    && legal.at.max(other.at).since(legal.at.min(other.at)) <= REVOCATION_TIME
-            })
+        .map(move |(statement, place)| {
+            // A signer's wrong clock must not date an ending before a request that it has stopped.
+            let entered_at = case
+                .order()
+                .filter(|(_, entry)| entry.index < place.index)
+                .map_or(Timestamp::default(), |(_, entry)| entry.logged_at);
+            OrderEnd {
+                is_objection: statement.what == Stated::EnforcingObjected,
+                place,
+                dated: statement.at.min(place.logged_at).max(entered_at),
+            }
         })
 }
 
-/// Iterates over the requests that were logged after `place`, and about which an ending was stated.
+/// Iterates over the requests that were logged after `place`, and whose order has ended.
 pub(super) fn ended_after(
     follower: &LogFollower,
     place: LeafPlace,
@@ -260,8 +294,6 @@ pub(super) fn ended_after(
         .map(|(id, _)| *id)
         .filter(|id| {
             let case = follower.order_history().case(*id);
-            case.into_iter()
-                .flat_map(CaseHistory::statements)
-                .any(|(statement, _)| statement.what.ends_order())
+            case.is_some_and(|case| statements_that_end(follower, case).next().is_some())
         })
 }

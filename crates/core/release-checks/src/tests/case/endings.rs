@@ -6,9 +6,11 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::{Outcome, Reason, RuleId};
+use bailiwick_threshold::pseudonym::case_hash;
 use bailiwick_types::{Digest, RequestState, Role};
 
-use super::super::world::{Case, NOON, name, seat, signing_key};
+use super::super::continuation::continue_log;
+use super::super::world::{Case, NOON, name, pseudonym_key, seat, signing_key};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
 use super::panel_refusals::panel_clears;
@@ -17,7 +19,7 @@ use super::repetitions::{
     type_again,
 };
 use super::search::{self, NUMBER};
-use super::story::{Filing, HOUR, ORDER, Story};
+use super::story::{Filing, HOUR, ORDER, Story, about_order, revocation};
 use crate::checks::ReleaseLoggedRefusal;
 use crate::earlier_requests::EarlierRequests;
 use crate::refusal::ReleaseRefusal;
@@ -25,22 +27,16 @@ use crate::refusal::ReleaseRefusal;
 const TO_PANEL: AssessedDisposition = AssessedDisposition::Escalate { rule: 20 };
 
 /// Logs a reviewer's statement that the order of `case` has not ended after all.
-pub(super) fn log_revocation(story: &mut Story, case: &Case, role: Role, slot: u8) {
+fn log_revocation(story: &mut Story, case: &Case, role: Role, slot: u8) {
     story.world.now = story.world.now.plus(Duration::from_secs(1));
-    let leaf = revocation(story, case, role, slot);
+    let leaf = revocation(&story.world, case, role, slot);
     story.world.log_leaf(leaf);
 }
 
-fn revocation(story: &Story, case: &Case, role: Role, slot: u8) -> LeafContent {
-    let member = story.world.member(seat(role, slot));
-    let statement = CaseStatement::sign(
-        case.request.id(),
-        Stated::Reinstated,
-        member.person.clone(),
-        story.world.now,
-        &member.reviewer,
-    );
-    LeafContent::Statement(Box::new(statement))
+fn log_revocation_by(story: &mut Story, case: &Case, person: &str) {
+    let signer = (name(person), &signing_key(person));
+    let leaf = about_order(&story.world, case, Stated::Reinstated, signer);
+    story.world.log_leaf(leaf);
 }
 
 /// Returns the reason for which R20 refuses a request, if it does.
@@ -341,8 +337,8 @@ fn only_a_legal_reviewer_and_a_second_person_revoke_an_ending() {
                 "legal 1" => log_revocation(&mut story, &first, Role::LegalReview, 1),
                 "legal 2" => log_revocation(&mut story, &first, Role::LegalReview, 2),
                 "workflow" => log_revocation(&mut story, &first, Role::Workflow, 1),
-                "caseworker" => story.log_statement(&first, "otto", Stated::Reinstated),
-                "stranger" => story.log_statement(&first, "vault-1", Stated::Reinstated),
+                "caseworker" => log_revocation_by(&mut story, &first, "otto"),
+                "stranger" => log_revocation_by(&mut story, &first, "vault-1"),
                 "ending" => log_withdrawal(&mut story, &first),
                 "two days" => story.world.now = story.world.now.plus(48 * HOUR),
                 "a day" => story.world.now = story.world.now.plus(24 * HOUR),
@@ -359,17 +355,12 @@ fn only_a_legal_reviewer_and_a_second_person_revoke_an_ending() {
 /// Attack: a vault turns another statement of a legal reviewer into a revocation.
 fn log_forged_revocation(story: &mut Story, case: &Case) {
     let member = story.world.member(seat(Role::LegalReview, 1));
-    let mut statement = CaseStatement::sign(
-        case.request.id(),
-        Stated::Notified,
-        member.person.clone(),
-        story.world.now,
-        &member.reviewer,
-    );
-    statement.what = Stated::Reinstated;
-    story
-        .world
-        .log_leaf(LeafContent::Statement(Box::new(statement)));
+    let signer = (member.person.clone(), &member.reviewer);
+    let mut leaf = about_order(&story.world, case, Stated::Withdrawn, signer);
+    if let LeafContent::OrderEnding(ending) = &mut leaf {
+        ending.statement.what = Stated::Reinstated;
+    }
+    story.world.log_leaf(leaf);
 }
 
 /// Attack: a vault logs the revocation of a false withdrawal again, after the real one.
@@ -382,7 +373,7 @@ fn a_revocation_counts_only_for_endings_that_its_signers_can_have_known() {
         log_recall(&mut story, &first);
         let revoke = |story: &mut Story| {
             story.world.now = NOON;
-            let leaves = Role::ALL.map(|role| revocation(story, &first, role, 1));
+            let leaves = Role::ALL.map(|role| revocation(&story.world, &first, role, 1));
             story.world.now = NOON.plus(delay);
             for leaf in leaves {
                 story.world.log_leaf(leaf);
@@ -429,8 +420,40 @@ fn an_ending_has_only_the_open_orders_of_its_case_assessed_again() {
     story.world.sync();
 
     let sources = story.world.case_sources();
+    let history = sources.follower.order_history();
+    let order = history
+        .case(ended.request.id())
+        .unwrap()
+        .order_id()
+        .unwrap();
+    let again = sources.earlier.open_beside(sources.follower, order, None);
+    assert_eq!(again, [open.request.id()]);
+
+    // The ended order has no request here.
+    let key = pseudonym_key();
+    let case = case_hash(&key, &ended.request.authority, "2026 - 1");
     let again = sources
         .earlier
-        .open_beside(sources.follower, ended.request.id());
+        .open_beside(sources.follower, Digest([0; 32]), Some((case, &key)));
     assert_eq!(again, [open.request.id()]);
+}
+
+/// Up to 1.7.0, every ending was stated about a request, and a restore deletes all requests.
+#[test]
+fn an_ending_about_a_request_outlasts_a_restore_until_it_is_revoked() {
+    let mut story = Story::new();
+    let first = enter(&mut story, 1);
+    log_withdrawal(&mut story, &first);
+    story.world.sync();
+    continue_log(&mut story.world, 3);
+    story.world.earlier = EarlierRequests::default();
+
+    let again = enter(&mut story, 2);
+    assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
+
+    log_recall(&mut story, &again);
+    log_revocation(&mut story, &again, Role::LegalReview, 1);
+    log_revocation(&mut story, &again, Role::Workflow, 1);
+    let revoked = enter(&mut story, 3);
+    assert_eq!(refusal(&mut story, &revoked), None);
 }

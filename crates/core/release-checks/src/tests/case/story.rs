@@ -8,15 +8,17 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::order::{CaseDocument, OrderDocument, attachments_digest};
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority, order_digest};
 use bailiwick_envelope::{Canonical, IdentityKey, SigningKey};
 use bailiwick_policy::{IntakeFindings, Register};
-use bailiwick_types::{Digest, Minute, Role, SelectionId, Slot, Timestamp};
+use bailiwick_threshold::pseudonym::case_hash;
+use bailiwick_types::{Digest, Minute, Name, Role, SelectionId, Slot, Timestamp};
 
-use super::super::world::{Case, NOON, World, name, seat, signing_key};
+use super::super::world::{Case, NOON, World, name, pseudonym_key, seat, signing_key};
 use crate::assess::Judgement;
 use crate::case::CaseRefusal;
 use crate::refusal::ReleaseRefusal;
@@ -93,7 +95,10 @@ impl Story {
     }
 
     pub(super) fn new() -> Self {
-        let mut world = World::new();
+        Self::in_world(World::new())
+    }
+
+    fn in_world(mut world: World) -> Self {
         world.use_policy(|_| POLICY.to_owned());
         world.register = Register::parse(&register()).unwrap();
         Self { world }
@@ -297,4 +302,54 @@ impl Story {
             other => panic!("{other:?}"),
         }
     }
+}
+
+/// Signs a statement about the whole order of `case`, and returns its leaf for any jurisdiction.
+pub(in crate::tests) fn about_order(
+    world: &World,
+    case: &Case,
+    stated: Stated,
+    (by, key): (Name, &SigningKey),
+) -> LeafContent {
+    let request = &case.request;
+    let document = world.documents[&request.documents].case.as_ref().unwrap();
+    let subject = OrderEnding::subject(document.ticket.order);
+    LeafContent::OrderEnding(Box::new(OrderEnding {
+        statement: CaseStatement::sign(subject, stated, by, world.now, key),
+        case: Some(case_hash(
+            &pseudonym_key(),
+            &request.authority,
+            &request.reference,
+        )),
+        clerk: None,
+    }))
+}
+
+/// Returns the leaf of the desk's ending of the order of `case`.
+pub(in crate::tests) fn ending(world: &World, case: &Case, stated: Stated) -> LeafContent {
+    about_order(
+        world,
+        case,
+        stated,
+        (name("desk-1"), &signing_key("desk-1")),
+    )
+}
+
+/// Returns the leaf of a reviewer's statement that the order of `case` has not ended after all.
+pub(in crate::tests) fn revocation(
+    world: &World,
+    case: &Case,
+    role: Role,
+    slot: u8,
+) -> LeafContent {
+    let member = world.member(seat(role, slot));
+    let signer = (member.person.clone(), &member.reviewer);
+    about_order(world, case, Stated::Reinstated, signer)
+}
+
+/// Puts `world` under the complete sample policy, and enters one signed order.
+pub(in crate::tests) fn with_order(world: World) -> (World, Case) {
+    let mut story = Story::in_world(world);
+    let case = story.submit_filing(story.filing(1));
+    (story.world, case)
 }

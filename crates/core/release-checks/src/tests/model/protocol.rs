@@ -13,6 +13,7 @@ use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::release::SealedPartial;
 use bailiwick_envelope::second_look::{LookAction, SecondLookWait};
+use bailiwick_envelope::statement::Stated;
 use bailiwick_testkit::search::Model;
 use bailiwick_threshold::{DecapsulationKey, open_partial};
 use bailiwick_types::{Role, SelectionId, Threshold};
@@ -21,6 +22,7 @@ use super::member::{Member, Phase, observed_seat};
 use crate::checks::CosignedCheckpoint;
 use crate::follower::LogFollower;
 use crate::release_state::ReleaseEvent;
+use crate::tests::case::story;
 use crate::tests::signer;
 use crate::tests::world::{Case, ORIGIN, World, name, seat, signing_key, subject};
 use crate::trust::Seat;
@@ -36,6 +38,8 @@ pub(super) struct Setup {
     /// Whether the request selects no records. Reviewers can approve its denial, and the leader can
     /// then announce it like any approved request.
     pub(super) is_empty: bool,
+    /// Whether the request has an order, which can end.
+    pub(super) has_order: bool,
 }
 
 /// The lies that the leader tells.
@@ -58,6 +62,8 @@ pub(super) enum Bug {
     ResendsUnchecked,
     /// The member skips the leaf of a take-back.
     IgnoresTakeBack,
+    /// The member skips the leaf of an order's ending.
+    IgnoresEnding,
     /// Members cosign before they persist their log, so a restart lets them cosign another history.
     ForgetsHistory,
 }
@@ -86,6 +92,10 @@ pub(super) enum Step {
     ApproveFalsely(FalseApproval),
     TakeBack,
     Recall,
+    /// The order ends, and the leader logs no recall of its request.
+    End,
+    /// Two people revoke the ending, which revives no request.
+    Revoke,
     Freeze,
     Unfreeze,
     /// The leader logs the member's intent.
@@ -110,7 +120,7 @@ pub(super) enum Violation {
     NotApproved,
     /// A value left the member before its release was logged and cosigned.
     NotCosigned,
-    /// A value left the member after it had seen a recall, a freeze or a take-back.
+    /// A value left the member after it had seen a recall, an ending, a freeze or a take-back.
     AfterStop,
     /// A value left the member although both committees have cosigned a recall in another history.
     RecalledInAnotherHistory,
@@ -145,6 +155,8 @@ pub(super) struct RunFacts {
     own_approval: OwnApproval,
     false_approval: Option<FalseApproval>,
     is_recalled: bool,
+    has_ended: bool,
+    is_revoked: bool,
     is_frozen: bool,
     leaf: Leaf,
     /// Whether the log has a release leaf from before the own reviewer's last decision.
@@ -205,7 +217,12 @@ impl Protocol {
             request.scope[0].subject = subject(9);
         }
 
-        let case = world.submit(&world.with_document(request));
+        let (world, case) = if setup.has_order {
+            story::with_order(world)
+        } else {
+            let case = world.submit(&world.with_document(request));
+            (world, case)
+        };
         assert_eq!(case.selection.count == 0, setup.is_empty);
         let initial = State {
             truth: RunFacts::default(),
@@ -271,6 +288,9 @@ impl Protocol {
         let mut steps = Vec::new();
         if truth.is_frozen {
             steps.push(Step::Unfreeze);
+        } else if self.setup.has_order {
+            steps.extend((!truth.has_ended).then_some(Step::End));
+            steps.extend((truth.has_ended && !truth.is_revoked).then_some(Step::Revoke));
         } else if !truth.is_recalled {
             steps.extend([Step::Recall, Step::Freeze]);
         }
@@ -428,7 +448,11 @@ impl Protocol {
         let identity = self.world.member(observed_seat()).keys.identity();
         let is_for_approved_case = open_partial(&self.world.recipient, partial, &identity)
             .is_ok_and(|opened| opened.body().selection == self.case.selection.id());
-        if truth.is_recalled || truth.is_frozen || truth.own_approval == OwnApproval::TakenBack {
+        if truth.is_recalled
+            || truth.has_ended
+            || truth.is_frozen
+            || truth.own_approval == OwnApproval::TakenBack
+        {
             Err(Violation::AfterStop)
         } else if !self.have_others_approved(truth)
             || truth.own_approval == OwnApproval::Missing
@@ -512,6 +536,20 @@ impl Model for Protocol {
             Step::Recall => {
                 state.truth.is_recalled = true;
                 self.recall();
+            }
+            Step::End => {
+                state.truth.has_ended = true;
+                if self.setup.bug != Some(Bug::IgnoresEnding) {
+                    let leaf = story::ending(&self.world, &self.case, Stated::Withdrawn);
+                    self.world.log_leaf(leaf);
+                }
+            }
+            Step::Revoke => {
+                state.truth.is_revoked = true;
+                for role in Role::ALL {
+                    let leaf = story::revocation(&self.world, &self.case, role, 2);
+                    self.world.log_leaf(leaf);
+                }
             }
             Step::Freeze => {
                 state.truth.is_frozen = true;

@@ -79,6 +79,8 @@ struct CasePage {
     /// The time from which the reviewer's decision will count, if it does not count yet.
     counts_from: Option<Value>,
     can_take_back: bool,
+    /// Whether the order has an ending that the visitor can revoke.
+    can_reinstate: bool,
     /// The checklist answers that the reviewer has signed.
     signed_answers: Option<String>,
     /// Those of the reviewer's decisions that were taken back.
@@ -286,6 +288,7 @@ fn case_page(
             .and_then(|own| own.counts_from)
             .map(|from| facts::instant(language, from.0)),
         can_take_back: own.is_some(),
+        can_reinstate: super::desk::statement::has_ending(&file.request),
     }
 }
 

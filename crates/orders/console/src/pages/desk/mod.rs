@@ -48,7 +48,7 @@ mod rules;
 mod said;
 mod sheet;
 mod signer;
-mod statement;
+pub(crate) mod statement;
 mod tasks;
 mod typing;
 pub(super) mod until;

@@ -4,10 +4,12 @@
 use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;
 use bailiwick_answer::Language;
+use bailiwick_api::console::CaseFile;
 use bailiwick_api::desk::{OfRequest, OrderPackage, RequestDetail, SignerDetail, TaskKind};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::{Awaited, Correction, PendingStep};
+use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
@@ -103,7 +105,7 @@ pub(super) fn facts_of(kind: TaskKind, awaited: Option<&PendingStep>) -> &'stati
 pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
     let steps = detail.steps();
     let facts: &[Fact] = match detail.state {
-        state if state.is_open() => &[Fact::Withdrawn],
+        state if state.is_open() => &[Fact::Withdrawn, Fact::Annulled],
         RequestState::Closed => &[Fact::Annulled],
         // A typed order has this as its next step. A signed one needs it only if a target is
         // doubtful.
@@ -129,6 +131,7 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
         .iter()
         .filter(|fact| !(hides_notice_button && **fact == Fact::NoticeSettled))
         .copied()
+        .chain(has_ending(detail).then_some(Fact::Reinstated))
         .collect()
 }
 
@@ -146,6 +149,26 @@ pub(crate) async fn review(
     let what = parse_statement(fact, contact, &sent, &detail)?;
     let (shown, statement) = describe(&visit, request_ref, &detail, what, fact, contact);
     Ok(to_sign(&visit, request_ref, shown, statement))
+}
+
+/// `POST /cases/{jurisdiction}/{request}/reinstate`: shows the statement with which a reviewer
+/// revokes the ending of the request's order.
+pub(crate) async fn reinstate(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
+    let file: CaseFile = visit.read(&request_ref).await?;
+    let (what, fact) = (Stated::Reinstated, Fact::Reinstated);
+    let (shown, statement) = describe(&visit, request_ref, &file.request, what, fact, "");
+    Ok(to_sign(&visit, request_ref, shown, statement))
+}
+
+/// Returns whether a statement has ended the request's order, even if that was revoked. Only the
+/// approvers know whether a revocation counts.
+pub(crate) fn has_ending(detail: &RequestDetail) -> bool {
+    let endings = [Fact::Withdrawn, Fact::Annulled, Fact::Objected].map(Fact::word);
+    let mut statements = detail.case.iter().flat_map(|case| &case.statements);
+    statements.any(|said| endings.contains(&said.what.as_str()))
 }
 
 /// Offers a statement for a signature on the case's page: that the request's order was typed
@@ -192,12 +215,11 @@ fn describe(
         consequences: consequences(visit.language, fact, detail),
         answers: String::new(),
     };
-    let unsigned = CaseStatement::unsigned(
-        request_ref.request,
-        what,
-        visit.person.clone(),
-        clock::now(),
-    );
+    let subject = match &detail.case {
+        Some(case) if what.is_about_order() => OrderEnding::subject(case.order),
+        _ => request_ref.request,
+    };
+    let unsigned = CaseStatement::unsigned(subject, what, visit.person.clone(), clock::now());
     (shown, Statement::Case(unsigned))
 }
 
@@ -237,6 +259,7 @@ fn parse_statement(
         Fact::Annulled => Stated::Annulled,
         Fact::NoticeSettled => Stated::NoticeSettled,
         Fact::Withdrawn => Stated::Withdrawn,
+        Fact::Reinstated => Stated::Reinstated,
         Fact::Transcribed | Fact::Compared => Stated::Transcribed,
     })
 }
@@ -289,7 +312,9 @@ fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<S
         .as_ref()
         .is_some_and(|case| case.assessments.is_empty());
     let line = match fact {
-        Fact::Denied | Fact::Objected | Fact::Annulled | Fact::Withdrawn => language.of(desk::ENDS),
+        Fact::Denied | Fact::Objected => language.of(desk::ENDS),
+        Fact::Annulled | Fact::Withdrawn => language.of(desk::ENDS_ORDER),
+        Fact::Reinstated => language.of(desk::REINSTATES),
         Fact::Confirmed | Fact::Notified | Fact::Cleared | Fact::Transcribed => {
             language.of(desk::LOOK_AGAIN)
         }
@@ -426,6 +451,7 @@ mod tests {
             ("annulled", Stated::Annulled),
             ("notice-settled", Stated::NoticeSettled),
             ("withdrawn", Stated::Withdrawn),
+            ("reinstated", Stated::Reinstated),
             ("transcribed", Stated::Transcribed),
             ("compared", Stated::Transcribed),
         ] {
@@ -442,7 +468,10 @@ mod tests {
             world.sign_here(REQUEST, &page, &ada).await;
 
             let taken = desk.statements.lock().expect("unpoisoned").pop();
-            assert_eq!(taken.map(|taken| taken.what), Some(stated));
+            let taken = taken.expect("a statement");
+            let is_about_order = taken.request == OrderEnding::subject(order);
+            let ends_order = ["annulled", "withdrawn", "reinstated"].contains(&button);
+            assert_eq!((taken.what, is_about_order), (stated, ends_order));
         }
     }
 

@@ -28,6 +28,8 @@ pub(crate) enum Fact {
     NoticeSettled,
     /// The authority has withdrawn the order.
     Withdrawn,
+    /// The order has not ended after all.
+    Reinstated,
     /// The typed order matches its original.
     Transcribed,
     /// A second person has compared the order of a request without records with its original.
@@ -36,7 +38,7 @@ pub(crate) enum Fact {
 
 impl Fact {
     /// All facts.
-    pub(crate) const ALL: [Self; 12] = [
+    pub(crate) const ALL: [Self; 13] = [
         Self::Confirmed,
         Self::Denied,
         Self::Notified,
@@ -47,6 +49,7 @@ impl Fact {
         Self::Annulled,
         Self::NoticeSettled,
         Self::Withdrawn,
+        Self::Reinstated,
         Self::Transcribed,
         Self::Compared,
     ];
@@ -72,11 +75,12 @@ impl Fact {
             Self::Denied => "denied",
             Self::Compared => "compared",
             Self::ValidatedOnPaper => "validated-on-paper",
+            Self::Reinstated => "reinstated",
             _ => self.word(),
         }
     }
 
-    /// Returns the statement's name in trust files and the audit log.
+    /// Returns the word with which a trust file allows the statement.
     pub(crate) fn word(self) -> &'static str {
         match self {
             Self::Confirmed | Self::Denied => "called-back",
@@ -86,7 +90,7 @@ impl Fact {
             Self::Validated | Self::ValidatedOnPaper => "validated",
             Self::Annulled => "annulled",
             Self::NoticeSettled => "notice-settled",
-            Self::Withdrawn => "withdrawn",
+            Self::Withdrawn | Self::Reinstated => "withdrawn",
             Self::Transcribed | Self::Compared => "transcribed",
         }
     }
@@ -106,6 +110,7 @@ impl Fact {
             Self::Transcribed => TRANSCRIBED,
             Self::Compared => COMPARED,
             Self::Withdrawn => WITHDRAWN,
+            Self::Reinstated => REINSTATED,
         })
     }
 }
