@@ -4,6 +4,7 @@
 use anyhow::{Context, ensure};
 use bailiwick_daemon::files::read_signing_key;
 use bailiwick_devcluster::layout::{BACKEND, RECIPIENT, SECOND_OPERATOR, VAULTS};
+use bailiwick_devcluster::policies::RETENTION;
 use bailiwick_devcluster::ports::Ports;
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::consent::{ChangeConsent, ChangeStep};
@@ -107,7 +108,7 @@ async fn a_panel_member_is_replaced(cluster: &Running) -> anyhow::Result<()> {
     let expected = ExpectedPeer::role(PeerRole::Intake);
     let mut desk = HttpsClient::new(layout.ports().desk(), cluster.tls(BACKEND)?, expected);
 
-    let policy = std::fs::read_to_string(layout.policy("FR"))?;
+    let policy = std::fs::read_to_string(layout.policy("FR"))? + RETENTION;
     let policy = Policy::parse(&policy.replace("\nversion = 1", "\nversion = 2"))?;
     let change = Change::Policy(policy.statement());
     let now = bailiwick_client::now();

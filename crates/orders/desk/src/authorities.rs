@@ -138,15 +138,15 @@ pub(super) async fn read_register(
     Ok(detail)
 }
 
-/// Refuses a policy whose retention times allow no valid key periods. Once the current keys ran
-/// out, no record could be sealed under such a policy.
+/// Refuses a policy without retention, or whose retention allows no valid key periods. Once the
+/// current keys ran out, no record could be sealed under the latter.
 fn check_retention(change: &Change) -> Result<(), Problem> {
     let Change::Policy(policy) = change else {
         return Ok(());
     };
     let Some(terms) = &policy.terms.retention else {
         let reason = "a new policy must state how long records are kept";
-        return Err(Problem::input("change.retention", "malformed", reason));
+        return Err(Problem::input("change.retention", "missing", reason));
     };
     Retention::of_terms(terms).map(drop).map_err(|error| {
         let reason = format!("{error}, so no keys can be made for its records");
@@ -270,22 +270,25 @@ mod tests {
 
     #[test]
     fn a_policy_that_leaves_no_keys_is_refused() {
-        for (max, is_refused) in [(3653, false), (3654, true)] {
-            let kept = KeptDays { min: 1, max };
-            let retention = RetentionTerms {
-                ip: kept,
-                phone: kept,
+        for (max, is_refused) in [(Some(3653), false), (Some(3654), true), (None, true)] {
+            let retention = max.map(|max| RetentionTerms {
+                ip: KeptDays { min: 1, max },
+                phone: KeptDays { min: 1, max },
                 keeps_numbers_in_use: false,
-            };
+            });
             let change = Change::Policy(PolicyStatement {
                 digest: Digest([1; 32]),
                 version: 2,
                 terms: PolicyTerms {
                     preservation: None,
-                    retention: Some(retention),
+                    retention,
                 },
             });
-            assert_eq!(check_retention(&change).is_err(), is_refused, "{max} days");
+            assert_eq!(
+                check_retention(&change).is_err(),
+                is_refused,
+                "{max:?} days"
+            );
         }
     }
 }

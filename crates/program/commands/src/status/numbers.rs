@@ -5,7 +5,7 @@ use std::time::Duration;
 use bailiwick_envelope::numbers::ExpiringNumbers;
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_policy::retention::{CountsFrom, Retention};
-use bailiwick_types::{Jurisdiction, Timestamp};
+use bailiwick_types::{Jurisdiction, PeerRole, Timestamp};
 use futures::future::join_all;
 
 use crate::caller::Caller;
@@ -16,6 +16,9 @@ const NOTICE: Duration = Duration::from_secs(14 * DAY.as_secs());
 /// Returns a line for each of these jurisdictions that is about to lose numbers in use. Only an
 /// operator whose profile has the policies can tell.
 pub(super) async fn problems(caller: &Caller, jurisdictions: &[Jurisdiction]) -> Vec<String> {
+    if caller.cluster.tls().identity().role != PeerRole::Operator {
+        return Vec::new();
+    }
     let checks = jurisdictions.iter().map(|code| check(caller, *code));
     join_all(checks).await.into_iter().flatten().collect()
 }
