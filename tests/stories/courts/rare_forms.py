@@ -189,7 +189,7 @@ def state(browser: Browser, request: str, what: str) -> None:
 
 
 def check_panel(office: Office, request: str) -> None:
-    """The panel keeps a draft of its answers, and downloads those that it has signed."""
+    """The panel reads why it is asked, keeps a draft of its answers, and downloads those that it has signed."""
     state(office.clerk, request, "transcribed")
     state(office.colleague, request, "confirmed")
     wait_for("the rights panel", lambda: office.read_request(request)["state"] == "escalated")
@@ -198,6 +198,7 @@ def check_panel(office: Office, request: str) -> None:
     for person in PANEL:
         member = Browser(office.clerk.origin, person)
         page = member.load(path)
+        assert "concerns speech or is political. The order describes it as" in page.source, page
         page = member.post(f"{path}/answers", {"n1": note})
         assert dict(page.form("/review")["fields"])["n1"].strip() == note, page
 

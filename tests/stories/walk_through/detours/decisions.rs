@@ -24,6 +24,11 @@ pub(super) async fn an_objection(cluster: &Running) -> anyhow::Result<()> {
     let after = case.types("anna", escalate).await?;
     ensure!(after["state"] == "escalated", "{after}");
 
+    let shown = case.types("gina", "review show 2026/401").await?;
+    let reasons = shown["why the panel"].to_string();
+    let reason = "anna, has objected: it affects the freedom of the press";
+    ensure!(reasons.contains(reason), "{shown}");
+
     let key = cluster.stage.layout.key("rights-panel");
     let read = format!("panel objections 2026/401 --key {}", key.display());
     let shown = case.types("gina", &read).await?;
