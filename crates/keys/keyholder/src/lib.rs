@@ -43,6 +43,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use arc_swap::ArcSwapOption;
 use bailiwick_calls::{Cluster, ClusterOptions};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::console_watch::ConsoleWatch;
 use bailiwick_daemon::current::Current;
 use bailiwick_daemon::data_lock::DataLock;
@@ -180,10 +181,11 @@ pub fn run_with(
         watcher::start(&tls, Some(&source));
 
         if rest_in_clear(&config) {
-            tracing::warn!(
-                "private keys are stored unencrypted: anyone who has a copy of the data folder, \
-                 even an old one, has its keys; set `wrapping` and run `bailiwick key wrap`"
-            );
+            let risk = "private keys are stored unencrypted: anyone who has a copy of the data \
+                        folder, even an old one, has its keys; set `wrapping` and run \
+                        `bailiwick key wrap`";
+            anyhow::ensure!(!is_for_production(&config.trust_domain), "{risk}");
+            tracing::warn!("{risk}");
         }
 
         let identity = files::read_signing_key(&config.identity_key)?;

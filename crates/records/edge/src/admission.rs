@@ -178,7 +178,7 @@ impl Edge {
             self.under_rules(|rules| text.validate(rules, now))
         })?;
         record.id = id.unwrap_or_else(random_record_id);
-        super::accounts::check(&record.account, self.config.opaque_accounts)?;
+        super::accounts::check(&record.account, self.config.opaque_accounts == Some(true))?;
 
         let may_end = !self.config.store_only.contains(backend);
         let earlier = &self.config.earlier_custody;

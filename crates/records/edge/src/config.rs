@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bailiwick_client::normalise::{Unplanned, Unserved};
 use bailiwick_daemon::config::{
-    ConfigError, LogSection, parse_without, rebase, refuse, require_revocations,
+    ConfigError, LogSection, is_for_production, parse_without, rebase, refuse, require_revocations,
 };
 use bailiwick_envelope::IdentityKey;
 use bailiwick_transport::TlsFiles;
@@ -77,9 +77,9 @@ pub struct EdgeConfig {
     pub earlier_custody: Vec<EarlierCustody>,
     /// Whether to refuse account ids that look like a phone number, an IP address or a range, or
     /// contain `*` or `?`. A person with the pseudonym key can guess an id that is a phone number,
-    /// and then sees when that user has records.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub opaque_accounts: bool,
+    /// and then sees when that user has records. Only a development cluster may leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub opaque_accounts: Option<bool>,
     /// The ids of the backends that may only store records, and cannot end numbers or delete
     /// accounts. Name every log shipper here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -137,6 +137,12 @@ impl EdgeConfig {
         rebase(&base, config.pseudonym_keys.values_mut());
         require_revocations(path, &config.trust_domain, &config.tls)?;
         config.tls.rebase(&base);
+        if config.opaque_accounts.is_none() && is_for_production(&config.trust_domain) {
+            let reason = "missing: write true to refuse account ids that can be guessed, or false \
+                          if your ids are phone numbers";
+            return Err(refuse(path, "opaque_accounts", reason));
+        }
+
         if config.seeds.is_empty() {
             let reason = "empty: name the vault nodes that the edge connects to";
             return Err(refuse(path, "seeds", reason));

@@ -345,6 +345,23 @@ async fn an_unstored_number_gets_an_id_for_its_retry() -> anyhow::Result<()> {
 }
 
 #[test]
+fn a_hand_written_edge_must_decide_on_account_ids_and_revocation_lists() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().join("edge.toml");
+    let sample = include_str!("../../../../config/edge.toml");
+    let sample = sample.replace("\"bailiwick.example\"", "\"example.org\"");
+    std::fs::write(&path, &sample)?;
+    assert_eq!(EdgeConfig::load(&path)?.opaque_accounts, Some(true));
+
+    for key in ["opaque_accounts", "revocations"] {
+        std::fs::write(&path, sample.replace(&format!("\n{key} ="), "\n#"))?;
+        let error = EdgeConfig::load(&path).expect_err(key).to_string();
+        assert!(error.contains(&format!("{key}: missing")), "{error}");
+    }
+    Ok(())
+}
+
+#[test]
 fn a_file_with_the_settings_on_concealment_still_loads() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let path = folder.path().join("edge.toml");

@@ -8,7 +8,7 @@ use anyhow::Context;
 use arc_swap::ArcSwap;
 use bailiwick_client::{Cluster, ClusterOptions};
 use bailiwick_consensus::{GroupKind, GroupSpec, Host, HostOptions, RaftTimings, machines_up_to};
-use bailiwick_daemon::config::NOTE_KEY;
+use bailiwick_daemon::config::{NOTE_KEY, is_for_production};
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::publishing::shelf::Shelf;
 use bailiwick_daemon::{clock, files, health, lifecycle, process, service, watcher};
@@ -118,9 +118,10 @@ pub fn run_with_regions(
         if roster_regions.is_missing()
             && config.seeds.iter().any(|seed| seed.region != config.region)
         {
-            tracing::warn!(
-                "this vault has no file of regions, so a lying directory could take records abroad: see docs/operators/hand-written.md"
-            );
+            let risk = "this vault has no file of regions, so a lying directory could take \
+                        records abroad: see docs/operators/hand-written.md";
+            anyhow::ensure!(!is_for_production(&config.trust_domain), "{risk}");
+            tracing::warn!("{risk}");
         }
 
         let follow = roster_regions.clone().follow(host.clone());

@@ -49,8 +49,8 @@ fn describe(threshold: Threshold) -> Vec<String> {
     // Two sets of cosigners that share only one member can each be shown another history.
     if 2 * signers == size + 1 {
         lines.push(format!(
-            "warning: with {needed} of {size} approvers, a few liars can hide a recall; 3 of 4 and \
-             4 of 6 are safer"
+            "warning: with {needed} of {size} approvers, a few liars can hide a recall; 4 of 6 is \
+             safer"
         ));
     }
 

@@ -125,7 +125,7 @@ impl Maker {
             trust: PathBuf::from("trust.toml"),
             trust_signer: None,
             record_key: None,
-            opaque_accounts: false,
+            opaque_accounts: None,
             allow_documentation_ranges: true,
             log: log(),
             ..config
