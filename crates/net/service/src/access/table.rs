@@ -162,6 +162,7 @@ table! {
     "POST /v1/cases/{jurisdiction}/{request}/objection", Reviewer, Jurisdiction, "send-objection";
     "GET /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction;
     "POST /v1/cases/{jurisdiction}/{request}/second-look", Reviewer, Jurisdiction, "take-back";
+    "POST /v1/cases/{jurisdiction}/{request}/statements", Reviewer, Jurisdiction, "reinstate";
     "GET /v1/pending", Reviewer, Jurisdiction;
     "GET /v1/preservations", Reviewer, Jurisdiction, "list-holds";
     "GET /v1/preservations/{jurisdiction}/{hold}", Reviewer, Jurisdiction, "read-hold";
@@ -208,6 +209,7 @@ table! {
     "POST /cases/{jurisdiction}/{request}/answers", Reviewer, Always;
     "POST /cases/{jurisdiction}/{request}/review", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/take-back", Reviewer, Jurisdiction;
+    "POST /cases/{jurisdiction}/{request}/reinstate", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/decide", Reviewer, Jurisdiction;
     "POST /cases/{jurisdiction}/{request}/again", Reviewer, Jurisdiction;
     "GET /holds", Reviewer, Jurisdiction;

@@ -321,7 +321,6 @@ case-look-again = Sehen Sie auf einem anderen Gerät, das Ihre Schlüsseldatei h
 case-leads-to-denial = Es wird nichts herausgegeben. Wird dem Ersuchen stattgegeben, erfährt die Behörde, dass nichts gefunden wurde.
 case-any-records = alle passenden Datensätze
 case-take-back = Meine Entscheidung zurücknehmen
-case-reinstate = Beendigung der Anordnung widerrufen
 case-answers = Ihre Antworten
 case-superseded-answers = Die Antworten zu einer Entscheidung, die Sie zurückgenommen haben
 case-keep-answers = Das Protokoll enthält nur ihre mit einem Zufallswert gebildete Prüfsumme. Haben Sie eine Anmerkung oder Begründung geschrieben, laden Sie sie jetzt herunter: Die Konsole bewahrt dann keine Kopie für eine Prüfung auf.

@@ -434,7 +434,6 @@ case-look-again = Look again on another device that has your key file: its Baili
 case-leads-to-denial = Nothing will be released. If the request passes, the authority is told that nothing was found.
 case-any-records = any matching records
 case-take-back = Take my decision back
-case-reinstate = Revoke the order's ending
 case-answers = Your answers
 case-superseded-answers = The answers of a decision that you took back
 case-keep-answers = The log has only a salted digest of them. If you wrote a note or a reason, download them now: this console then keeps no copy for an audit.

@@ -321,7 +321,6 @@ case-look-again = Vérifiez sur un autre appareil qui contient votre fichier de 
 case-leads-to-denial = Aucune donnée ne sera communiquée. Si la demande est acceptée, l'autorité apprend que rien n'a été trouvé.
 case-any-records = toutes les données correspondantes
 case-take-back = Retirer ma décision
-case-reinstate = Révoquer la fin de l'injonction
 case-answers = Vos réponses
 case-superseded-answers = Les réponses d'une décision que vous avez retirée
 case-keep-answers = Le journal n'en contient qu'une empreinte salée. Si vous avez rédigé une remarque ou une motivation, téléchargez-les maintenant : la console n'en garde alors aucune copie pour un audit.
