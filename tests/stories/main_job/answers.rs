@@ -14,7 +14,7 @@ use bailiwick_devcluster::layout::{AUDITOR, INTAKE, RECIPIENT};
 use bailiwick_devcluster::stage::home;
 use bailiwick_envelope::leaf::{LeafContent, LeafKind};
 use bailiwick_envelope::sha256;
-use bailiwick_tests::{PATIENCE, Running, eventually, failed, window};
+use bailiwick_tests::{PATIENCE, Running, eventually, failed, rewrite, window};
 use bailiwick_types::RequestId;
 use serde_json::Value;
 
@@ -121,6 +121,29 @@ async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
         openings += usize::from(entry.access.object.contains(request));
     })?;
     ensure!(openings == 4, "the access log has {openings} openings");
+    lose_access_log(&profile, request).await
+}
+
+/// Nothing opens for a profile without `access_log` whose default folder cannot be written.
+async fn lose_access_log(profile: &Path, request: &str) -> anyhow::Result<()> {
+    let copy = profile.with_file_name("without-access-log.toml");
+    std::fs::copy(profile, &copy)?;
+    rewrite(&copy, |keys| {
+        keys.remove("access_log").map(drop).context("an access log")
+    })?;
+
+    let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
+    command.arg("--profile").arg(&copy);
+    command.args(["disclose", "open", request]);
+    command.env("XDG_STATE_HOME", "/dev/null");
+    let done = tokio::task::spawn_blocking(move || command.output()).await??;
+    std::fs::remove_file(&copy)?;
+
+    let said = String::from_utf8(done.stderr)?;
+    ensure!(
+        !done.status.success() && said.contains("cannot write the access log"),
+        "{said}"
+    );
     Ok(())
 }
 

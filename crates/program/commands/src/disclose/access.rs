@@ -8,7 +8,6 @@ use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::{Cluster, calls};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
-use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{RequestState, ShardId};
@@ -75,21 +74,21 @@ async fn check_not_frozen(
 /// Records in the profile's access log that the person who runs this command takes `action`.
 ///
 /// # Errors
-/// Fails if the profile names a folder that cannot be written. If it names none and the default
-/// folder cannot be written, this only warns, so that existing scripts keep working.
+/// Fails if the entry cannot be written.
 pub(super) fn record(profile: &Profile, action: &str, view: &RequestView) -> Result<(), Failure> {
+    let remedy = "name a folder that this user may write to as `access_log` in the profile";
+    let folder = profile
+        .access_log
+        .clone()
+        .or_else(default_folder)
+        .ok_or("this user has no home folder")
+        .or_refused("cannot write the access log", remedy)?;
+
+    let what = format!("cannot write the access log in {}", folder.display());
     let object = format!("{}/{}", view.request.jurisdiction, view.id);
-    let access = Access::by_login(action, &object);
-    if let Some(folder) = &profile.access_log {
-        return AccessLog::new(folder.clone()).record(access).or_refused(
-            format!("cannot write the access log in {}", folder.display()),
-            "let this user write to the folder, or change `access_log` in the profile",
-        );
-    }
-    if default_folder().is_none_or(|folder| AccessLog::new(folder).record(access).is_err()) {
-        terminal::note("this access is not recorded: name a folder as `access_log` in the profile");
-    }
-    Ok(())
+    AccessLog::new(folder)
+        .record(Access::by_login(action, &object))
+        .or_refused(what, remedy)
 }
 
 /// Returns the access log's folder in the user's own state folder.
