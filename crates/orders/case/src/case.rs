@@ -81,6 +81,9 @@ pub struct EnteredOrder {
     pub jurisdiction: Jurisdiction,
     /// The request.
     pub request: RequestId,
+    /// The order's id. A stored entry may lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order_id: Option<Digest>,
     /// The order's JSON.
     pub order: String,
     /// The subjects as a clerk typed them. They can have ports, which the order's JSON lacks.

@@ -33,6 +33,10 @@ pub struct Versions {
     pub corrections: Vec<Correction>,
     /// The authority's withdrawal of the order.
     pub withdrawal: Option<OrderChange>,
+    /// The withdrawals that a correction has followed, each with the number of entries that the case
+    /// had then. Those versions stay ended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub earlier_withdrawals: Vec<(OrderChange, usize)>,
     /// The SHA-256 of each file of the earlier versions, and that of its wrapped form.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     superseded: Vec<(Digest, Digest)>,
@@ -336,7 +340,10 @@ impl Case {
             .replaced
             .extend(self.entries.iter().map(|entry| entry.request));
         versions.lacks_first_date |= self.entries.is_empty();
-        versions.withdrawal = None;
+        let withdrawal = versions.withdrawal.take();
+        versions
+            .earlier_withdrawals
+            .extend(withdrawal.map(|withdrawal| (withdrawal, self.entries.len())));
         versions.awaits_entry = true;
 
         versions.corrections.push(Correction {

@@ -6,47 +6,74 @@ use bailiwick_client::{CallFailure, Cluster, calls};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::order_ending::OrderEnding;
 use bailiwick_envelope::statement::CaseStatement;
-use bailiwick_policy::Policy;
+use bailiwick_policy::origin::Origin;
+use bailiwick_policy::{Order, Policy};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_threshold::pseudonym::case_hash;
-use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, ShardId};
 
-use crate::same_case::refusing_places;
-
-/// Returns what a statement about the whole order of `view` has in place of a request's id. Returns
-/// `None` for a request without an order.
-pub fn subject(view: &RequestView) -> Option<RequestId> {
-    let case = view.case.as_ref()?;
-    Some(OrderEnding::subject(case.ticket.order))
+/// What the sender of an ending must know about the order.
+pub struct NamedOrder {
+    id: Digest,
+    forum: Jurisdiction,
+    authority: Name,
+    instrument: Name,
+    reference: String,
 }
 
-/// Returns the jurisdictions other than that of `view` that may accept its order. One whose policy
-/// is not among `policies` may.
-///
-/// # Errors
-/// Returns [`CallFailure`] if the cluster does not list its jurisdictions.
-pub async fn other_places(
-    cluster: &Cluster,
-    policies: Vec<&Policy>,
-    view: &RequestView,
-) -> Result<Vec<Jurisdiction>, CallFailure> {
-    let refusing = refusing_places(policies, view);
-    let mut places = cluster.describe().await?.jurisdictions();
-    places.retain(|place| *place != view.request.jurisdiction && !refusing.contains(place));
-    Ok(places)
-}
+impl NamedOrder {
+    /// Names an order with this id, whether or not it has a request.
+    pub fn new(id: Digest, order: Order) -> Self {
+        Self {
+            id,
+            forum: order.forum,
+            authority: order.authority,
+            instrument: order.instrument,
+            reference: order.reference,
+        }
+    }
 
-/// Wraps a statement about the order of `view` for the jurisdiction whose pseudonym key is `key`.
-pub fn ending(
-    statement: CaseStatement,
-    view: &RequestView,
-    key: Option<&PseudonymKey>,
-) -> OrderEnding {
-    let request = &view.request;
-    OrderEnding {
-        statement,
-        case: key.map(|key| case_hash(key, &request.authority, &request.reference)),
-        clerk: None,
+    /// Names a request's order, if it has one.
+    pub fn behind(view: &RequestView) -> Option<Self> {
+        let ticket = &view.case.as_ref()?.ticket;
+        Some(Self {
+            id: ticket.order,
+            forum: ticket.forum,
+            authority: ticket.authority.clone(),
+            instrument: ticket.instrument.clone(),
+            reference: view.request.reference.clone(),
+        })
+    }
+
+    /// Returns what a statement about the whole order has in place of a request's id.
+    pub fn subject(&self) -> RequestId {
+        OrderEnding::subject(self.id)
+    }
+
+    /// Returns those of `places` that may accept the order. One whose policy is not among
+    /// `policies` may.
+    pub fn accepting<'a>(
+        &self,
+        mut places: Vec<Jurisdiction>,
+        policies: impl IntoIterator<Item = &'a Policy>,
+    ) -> Vec<Jurisdiction> {
+        let origin = Origin {
+            forum: self.forum,
+            authority: Some(&self.authority),
+            instrument: Some(&self.instrument),
+        };
+        let refusing = origin.refusing(policies, false);
+        places.retain(|place| !refusing.contains(place));
+        places
+    }
+
+    /// Wraps a statement about the order for the jurisdiction whose pseudonym key is `key`.
+    pub fn ending(&self, statement: CaseStatement, key: Option<&PseudonymKey>) -> OrderEnding {
+        OrderEnding {
+            statement,
+            case: key.map(|key| case_hash(key, &self.authority, &self.reference)),
+            clerk: None,
+        }
     }
 }
 

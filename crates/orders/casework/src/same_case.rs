@@ -146,6 +146,8 @@ pub fn is_ended(view: &RequestView, others: &[RequestView]) -> bool {
             .iter()
             .filter(|theirs| theirs.ticket.order == case.ticket.order)
             .flat_map(|theirs| &theirs.statements)
+            // `view` has the statements about the whole order itself.
+            .filter(|statement| statement.request == other.id)
             .filter(|statement| statement.what.ends_order() && view.logged_at < statement.at)
             .any(|statement| is_here || statement.what.is_about_order())
     };

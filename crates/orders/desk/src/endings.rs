@@ -1,17 +1,19 @@
 //! Logs the end of an order in every jurisdiction that accepts it, so that the approvers refuse it
-//! from then on. It also takes back the answers that wait for the mail system under such an order.
+//! from then on.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use bailiwick_case::{Case, Change, RequestKey};
-use bailiwick_casework::mail::Delivery;
-use bailiwick_casework::order_endings::{self, other_places};
-use bailiwick_casework::same_case::is_ended;
+use bailiwick_api::desk::OrderPackage;
+use bailiwick_case::{Case, EnteredOrder};
+use bailiwick_casework::entry::read_package;
+use bailiwick_casework::mail::messages::OrderChange;
+use bailiwick_casework::order_endings::{self, NamedOrder};
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::find_request;
-use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
+use bailiwick_envelope::ticket::order_digest;
+use bailiwick_policy::Order;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, Jurisdiction, Name, Timestamp};
 use futures::future::join_all;
@@ -22,19 +24,36 @@ use crate::mail::vaults::{PAUSE, PAUSE_AFTER_FAILURE};
 /// A withdrawal that a clerk has recorded in a case.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Withdrawal {
+    case: Digest,
     at: Timestamp,
     clerk: Name,
-    /// The requests for all versions of the order. The first is its lead.
-    requests: Vec<RequestKey>,
+    /// How many of the case's entries it ends, from the first.
+    entries: usize,
 }
 
-fn withdrawal_in(case: &Case) -> Option<Withdrawal> {
-    let change = case.mail.versions.withdrawal.as_ref()?;
-    Some(Withdrawal {
+/// An ending that the desk signs for a clerk.
+#[derive(Clone, Copy)]
+struct ClerksEnding<'a> {
+    what: &'a Stated,
+    /// The time of her decision. The ending bars no order that the authority has issued since.
+    at: Timestamp,
+    clerk: &'a Name,
+}
+
+fn withdrawals_in(id: Digest, case: &Case) -> Vec<Withdrawal> {
+    let versions = &case.mail.versions;
+    let earlier = versions.earlier_withdrawals.iter();
+    let present = versions.withdrawal.iter();
+    let ending = |change: &OrderChange, entries| Withdrawal {
+        case: id,
         at: change.at,
         clerk: change.by.clone(),
-        requests: case.request_keys(),
-    })
+        entries,
+    };
+    earlier
+        .map(|(change, entries)| ending(change, *entries))
+        .chain(present.map(|change| ending(change, case.entries.len())))
+        .collect()
 }
 
 /// Runs for as long as the desk does. After a start it sends every withdrawal once more, because a
@@ -43,143 +62,165 @@ pub(crate) async fn keep_logging(desk: Arc<Desk>) {
     let mut finished = BTreeSet::new();
     loop {
         let mut pause = PAUSE;
-        for withdrawal in desk.inbox.collect(|_, case| withdrawal_in(case)) {
+        let withdrawals = desk.inbox.collect(|id, case| {
+            Some(withdrawals_in(id, case)).filter(|withdrawals| !withdrawals.is_empty())
+        });
+        for withdrawal in withdrawals.into_iter().flatten() {
             if finished.contains(&withdrawal) {
                 continue;
             }
 
-            if let Err(failure) = Box::pin(desk.log_withdrawal(&withdrawal)).await {
-                tracing::warn!(%failure, "could not log the withdrawal of an order");
+            if let Err(problem) = Box::pin(desk.log_withdrawal(&withdrawal)).await {
+                tracing::warn!(?problem, "could not log the withdrawal of an order");
                 pause = PAUSE_AFTER_FAILURE;
             } else {
                 finished.insert(withdrawal);
             }
-        }
-
-        if Box::pin(desk.stop_ended_answers()).await.is_err() {
-            pause = PAUSE_AFTER_FAILURE;
         }
         tokio::time::sleep(pause).await;
     }
 }
 
 impl Desk {
-    /// Ends each version of a withdrawn order. The statement has the time of the clerk's decision, so
-    /// that it bars no order that the authority has issued since.
-    async fn log_withdrawal(&self, withdrawal: &Withdrawal) -> Result<(), CallFailure> {
-        // A silent jurisdiction must not hold the others up.
-        let mut outcome = Ok(());
-        let lead = withdrawal.requests.first().map(|(place, _)| *place);
-        for (place, request) in &withdrawal.requests {
-            let logged = async {
-                let Some(view) = find_request(&self.cluster, *place, *request).await? else {
-                    return Ok(());
-                };
-                let ending = (Stated::Withdrawn, withdrawal.at, &withdrawal.clerk);
-                self.end_as_desk(*place, &view, ending.clone()).await?;
-
-                // Up to 1.7.0, each part of a typed order had an id of its own. Sending all of them
-                // everywhere would show how many parts there are.
-                if Some(*place) != lead {
-                    return Ok(());
-                }
-                let places = self.other_places(&view).await?;
-                let sent = places
-                    .into_iter()
-                    .map(|place| self.end_as_desk(place, &view, ending.clone()));
-                join_all(sent).await.into_iter().collect()
-            };
-            outcome = outcome.and(logged.await);
-        }
-        outcome
-    }
-
-    /// Logs a person's statement about the order of `view`, first in that request's jurisdiction.
-    /// Where she may not end the order, the desk does so for her.
-    ///
-    /// A program that follows the manual of 1.7.0 states an ending about the request. The caller has
-    /// then logged it, and the desk signs for the whole order.
-    pub(crate) async fn log_everywhere(
-        &self,
-        statement: &CaseStatement,
-        view: &RequestView,
-    ) -> Result<(), CallFailure> {
-        let here = view.request.jurisdiction;
-        let is_about_order = Some(statement.request) == order_endings::subject(view);
-        let log_in = |place: Jurisdiction| async move {
-            if is_about_order {
-                let key = self.custodies.get(&place).map(|keys| &keys.pseudonyms);
-                let ending = order_endings::ending(statement.clone(), view, key);
-                match order_endings::log(&self.cluster, place, ending).await {
-                    Err(CallFailure::Refused(_)) if place != here => {}
-                    outcome => return outcome,
-                }
-            }
-            if !statement.what.ends_order() {
-                return Ok(());
-            }
-
-            let ending = (statement.what.clone(), statement.at, &statement.by);
-            self.end_as_desk(place, view, ending).await
+    /// Ends each version of a withdrawn order, and the signed order that was never entered.
+    async fn log_withdrawal(&self, withdrawal: &Withdrawal) -> Result<(), Problem> {
+        let Some(case) = self.inbox.get(withdrawal.case) else {
+            return Ok(());
+        };
+        let ending = ClerksEnding {
+            what: &Stated::Withdrawn,
+            at: withdrawal.at,
+            clerk: &withdrawal.clerk,
         };
 
-        log_in(here).await?;
-        let places = self.other_places(view).await?;
-        join_all(places.into_iter().map(log_in))
-            .await
-            .into_iter()
-            .collect()
+        // A silent jurisdiction must not hold the others up.
+        let mut outcome = Ok(());
+        let mut texts = BTreeSet::new();
+        for entry in case.entries.iter().take(withdrawal.entries) {
+            let is_lead = texts.insert(&entry.order);
+            outcome = outcome.and(self.end_entry(entry, is_lead, ending).await);
+        }
+
+        let present = case.mail.versions.withdrawal.as_ref();
+        if case.current_entries().next().is_none()
+            && present.is_some_and(|change| change.at == withdrawal.at)
+            && let Some(order) = self.signed_order(withdrawal.case, &case).await?
+        {
+            outcome = outcome.and(self.end_everywhere(&order, ending).await);
+        }
+        Ok(outcome?)
     }
 
-    async fn other_places(&self, view: &RequestView) -> Result<Vec<Jurisdiction>, CallFailure> {
-        let policies = self.policies.values().map(|file| &file.policy).collect();
-        let mut places = other_places(&self.cluster, policies, view).await?;
-        places.retain(|place| self.custodies.contains_key(place));
-        Ok(places)
-    }
-
-    /// Signs that a clerk has ended the order of `view` at a time, and logs that in `place`.
-    async fn end_as_desk(
+    /// Ends an entry's order in its own jurisdiction, and a lead's in all that accept it.
+    ///
+    /// Up to 1.7.0, entries had no id, and each part of a typed order had an id of its own. Sending
+    /// all of those everywhere would show how many parts there are.
+    async fn end_entry(
         &self,
-        place: Jurisdiction,
-        view: &RequestView,
-        (what, at, clerk): (Stated, Timestamp, &Name),
+        entry: &EnteredOrder,
+        is_lead: bool,
+        ending: ClerksEnding<'_>,
     ) -> Result<(), CallFailure> {
-        let Some(subject) = order_endings::subject(view) else {
+        let order = match entry.order_id.zip(Order::parse(&entry.order).ok()) {
+            Some((id, order)) => Some(NamedOrder::new(id, order)),
+            None => find_request(&self.cluster, entry.jurisdiction, entry.request)
+                .await?
+                .and_then(|view| NamedOrder::behind(&view)),
+        };
+        let Some(order) = order else {
             return Ok(());
         };
 
-        let by = self.cluster.tls().identity().id.clone();
-        let statement = CaseStatement::sign(subject, what, by, at, &self.statement_key);
-        let key = self.custodies.get(&place).map(|keys| &keys.pseudonyms);
-        let mut ending = order_endings::ending(statement, view, key);
-        ending.clerk = Some(clerk.clone());
-        order_endings::log(&self.cluster, place, ending).await
+        let here = self.end_in(entry.jurisdiction, &order, ending).await;
+        if is_lead {
+            self.end_everywhere(&order, ending).await?;
+        }
+        here
     }
 
-    /// Takes back each waiting e-mail with records or a denial whose order has ended elsewhere, such
-    /// as on the command line.
-    async fn stop_ended_answers(&self) -> Result<(), Problem> {
-        let waiting: Vec<(Digest, Digest, Vec<RequestKey>)> = self.inbox.look(|cases| {
-            cases
-                .dispatches()
-                .filter(|(_, dispatch)| dispatch.is_waiting() && dispatch.has_result())
-                .map(|(case, dispatch)| {
-                    let requests = dispatch.completes.iter().map(|(request, _)| *request);
-                    (case, dispatch.mail.id, requests.collect())
-                })
-                .collect()
-        });
+    /// Returns the signed order among a case's files, if there is exactly one.
+    async fn signed_order(&self, id: Digest, case: &Case) -> Result<Option<NamedOrder>, Problem> {
+        let files = case.order_files().to_vec();
+        self.in_inbox(move |inbox| {
+            let mut orders = files.iter().filter_map(|file| {
+                let package: OrderPackage =
+                    serde_json::from_slice(&inbox.file(id, file).ok()?).ok()?;
+                let (order, _) = read_package(&package).ok()?;
+                let id = order_digest(package.order.as_bytes(), &package.salt?.0);
+                Some(NamedOrder::new(id, order))
+            });
+            Ok(orders.next().filter(|_| orders.next().is_none()))
+        })
+        .await
+    }
 
-        for (case, mail, requests) in waiting {
-            for (place, request) in requests {
-                let view = find_request(&self.cluster, place, request).await?;
-                if view.is_some_and(|view| is_ended(&view, &[])) {
-                    self.change(case, Change::Delivered(mail, Delivery::Failed))
-                        .await?;
+    /// Logs a person's statement about `order`, first in the jurisdiction `here`. Where she may not
+    /// end the order, the desk does so for her.
+    ///
+    /// A program can also state an ending about a request. The caller has then logged that, and the
+    /// desk signs for the whole order.
+    pub(crate) async fn log_everywhere(
+        &self,
+        statement: &CaseStatement,
+        order: &NamedOrder,
+        here: Jurisdiction,
+    ) -> Result<(), CallFailure> {
+        let ending = ClerksEnding {
+            what: &statement.what,
+            at: statement.at,
+            clerk: &statement.by,
+        };
+        let log_in = |place: Jurisdiction| async move {
+            if statement.request == order.subject() {
+                let key = self.custodies.get(&place).map(|keys| &keys.pseudonyms);
+                let signed = order.ending(statement.clone(), key);
+                match order_endings::log(&self.cluster, place, signed).await {
+                    Err(CallFailure::Refused(_)) if place != here && ending.what.ends_order() => {}
+                    outcome => return outcome,
                 }
             }
-        }
-        Ok(())
+            self.end_in(place, order, ending).await
+        };
+
+        log_in(here).await?;
+        let mut places = self.accepting(order).await?;
+        places.retain(|place| *place != here);
+        let outcomes = join_all(places.into_iter().map(log_in)).await;
+        outcomes.into_iter().collect()
+    }
+
+    async fn accepting(&self, order: &NamedOrder) -> Result<Vec<Jurisdiction>, CallFailure> {
+        let mut places = self.cluster.describe().await?.jurisdictions();
+        places.retain(|place| self.custodies.contains_key(place));
+        Ok(order.accepting(places, self.policies.values().map(|file| &file.policy)))
+    }
+
+    async fn end_everywhere(
+        &self,
+        order: &NamedOrder,
+        ending: ClerksEnding<'_>,
+    ) -> Result<(), CallFailure> {
+        let places = self.accepting(order).await?;
+        let sent = places
+            .into_iter()
+            .map(|place| self.end_in(place, order, ending));
+        join_all(sent).await.into_iter().collect()
+    }
+
+    async fn end_in(
+        &self,
+        place: Jurisdiction,
+        order: &NamedOrder,
+        ending: ClerksEnding<'_>,
+    ) -> Result<(), CallFailure> {
+        let by = self.cluster.tls().identity().id.clone();
+        let what = ending.what.clone();
+        let statement =
+            CaseStatement::sign(order.subject(), what, by, ending.at, &self.statement_key);
+
+        let key = self.custodies.get(&place).map(|keys| &keys.pseudonyms);
+        let mut signed = order.ending(statement, key);
+        signed.clerk = Some(ending.clerk.clone());
+        order_endings::log(&self.cluster, place, signed).await
     }
 }

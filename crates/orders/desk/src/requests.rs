@@ -11,7 +11,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::order::{DecidePanel, StateCase};
 use bailiwick_api::request::Decide;
 use bailiwick_api::schema::{Described, Schemas};
-use bailiwick_casework::order_endings;
+use bailiwick_casework::order_endings::NamedOrder;
 use bailiwick_casework::review::queue::{
     categorise, categorise_last_addresses, is_last_address_traffic, page_size, queue_page,
 };
@@ -219,9 +219,12 @@ pub(super) async fn state(
     let shard = desk.home_shard(asked.jurisdiction).await?;
     if !is_about_request {
         let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
-        let is_about_order = Some(statement.request) == order_endings::subject(&view);
-        check_signature(is_about_order, "signed.request", verified)?;
-        Box::pin(desk.log_everywhere(&statement, &view)).await?;
+        let order = NamedOrder::behind(&view)
+            .filter(|order| order.subject() == statement.request)
+            .ok_or_else(|| {
+                Problem::input("signed.request", "other", "it is about another order")
+            })?;
+        Box::pin(desk.log_everywhere(&statement, &order, asked.jurisdiction)).await?;
 
         let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
         return Ok(views::detail(&view));
@@ -240,8 +243,8 @@ pub(super) async fn state(
     if settles_notice {
         desk.refresh_notice_of(asked).await;
     }
-    if may_name_order {
-        Box::pin(desk.log_everywhere(&message.statement, &view)).await?;
+    if may_name_order && let Some(order) = NamedOrder::behind(&view) {
+        Box::pin(desk.log_everywhere(&message.statement, &order, asked.jurisdiction)).await?;
     }
 
     Ok(views::detail(&view))

@@ -114,6 +114,7 @@ impl Paper {
         Change::Entered(Box::new(Entry {
             request,
             order: Some(EnteredOrder {
+                order_id: None,
                 jurisdiction: request.0,
                 request: request.1,
                 order: self.json(),

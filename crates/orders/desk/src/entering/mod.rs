@@ -554,6 +554,7 @@ impl Desk {
             }
 
             let order = sent.has_own_text.then(|| EnteredOrder {
+                order_id: sent.order,
                 jurisdiction: request.0,
                 request: request.1,
                 order: ask.package.order.clone(),

@@ -43,6 +43,7 @@ pub(crate) fn enter(
         .expect("room");
 
     let entry = EnteredOrder {
+        order_id: None,
         jurisdiction: request.0,
         request: request.1,
         order: text.to_owned(),

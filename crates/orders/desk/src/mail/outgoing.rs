@@ -66,6 +66,11 @@ impl Mailroom {
         announcements.push(announcement);
     }
 
+    /// Lets an e-mail wait, so that others can go first.
+    pub(super) fn defer(&self, id: Digest, now: Timestamp) {
+        lock(&self.state).retry_at.insert(id, now.plus(RETRY_AFTER));
+    }
+
     /// Records the mail service's report, and returns the next e-mail to send. That e-mail keeps
     /// waiting until a report names it.
     pub(super) fn exchange(&self, report: Report, now: Timestamp) -> io::Result<Option<Outgoing>> {

@@ -100,7 +100,9 @@ async fn exchange(
     }
     let desk = current.get();
     let mailroom = desk.mailroom.clone();
-    desk.in_inbox(move |_| mailroom.exchange(report, clock::now()))
-        .await
-        .map(Json)
+    let next = desk.in_inbox(move |_| mailroom.exchange(report, clock::now()));
+    match next.await? {
+        Some(mail) if Box::pin(desk.may_send(mail.id)).await? => Ok(Json(Some(mail))),
+        _ => Ok(Json(None)),
+    }
 }

@@ -566,6 +566,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
 
     let entry = |forum: &str, authority: &str| {
         EnteredOrder {
+ order_id: None,
         is_search: false,
         jurisdiction: request().0,
         request: request().1,

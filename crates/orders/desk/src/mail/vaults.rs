@@ -7,13 +7,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
+use bailiwick_case::correspondence::Dispatch;
 use bailiwick_case::{Cases, Change, Effect, Event, RequestKey};
+use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::note::MailNote;
+use bailiwick_casework::same_case::is_ended;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request};
 use bailiwick_daemon::clock;
 use bailiwick_service::http::Problem;
 use bailiwick_types::{Digest, RequestState};
+use tokio::time::timeout;
 
 use crate::Desk;
 use crate::access::attributed;
@@ -22,6 +26,8 @@ use crate::arrivals::no_such_arrival;
 /// The pause between two passes, and the longer one after a pass in which the vaults have failed.
 pub(crate) const PAUSE: Duration = Duration::from_secs(1);
 pub(crate) const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
+/// How long the mail service is kept waiting for a vault.
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Desk {
     /// Stops the requests that a change of the case `id` has left without an order.
@@ -91,6 +97,30 @@ impl Desk {
             "order_changed",
             reason,
         ))
+    }
+
+    /// Returns whether an e-mail may go to the mail system now. One with records or a denial is taken
+    /// back if its order has ended elsewhere, such as on the command line. It waits while the vaults
+    /// cannot be asked.
+    pub(super) async fn may_send(&self, mail: Digest) -> Result<bool, Problem> {
+        let is_result = |sent: &Dispatch| sent.mail.id == mail && sent.has_result();
+        let Some((case, dispatch)) = self.mailroom.find_dispatch(is_result) else {
+            return Ok(true);
+        };
+
+        for ((place, request), _) in dispatch.completes {
+            let read = timeout(READ_TIMEOUT, find_request(&self.cluster, place, request));
+            let Ok(Ok(view)) = read.await else {
+                self.mailroom.defer(mail, clock::now());
+                return Ok(false);
+            };
+            if view.is_some_and(|view| is_ended(&view, &[])) {
+                self.change(case, Change::Delivered(mail, Delivery::Failed))
+                    .await?;
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Sends a note, unless the request is no longer open. A refusal is final, because it comes

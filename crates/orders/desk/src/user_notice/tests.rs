@@ -215,6 +215,7 @@ fn entry(number: usize, order: String) -> Change {
     Change::Entered(Box::new(Entry {
         request,
         order: Some(EnteredOrder {
+            order_id: None,
             jurisdiction: request.0,
             request: request.1,
             order,

@@ -1,7 +1,7 @@
 //! Forwards a reviewer's statement that an ended order stands after all.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignedObject};
-use bailiwick_casework::order_endings;
+use bailiwick_casework::order_endings::{self, NamedOrder};
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::read_request;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
@@ -24,17 +24,15 @@ pub(super) async fn submit_revocation(
     }
 
     let view = read_request(&console.cluster, params.jurisdiction, params.request).await?;
-    let is_about_order = Some(statement.request) == order_endings::subject(&view);
-    check_signature(
-        is_about_order,
-        "signed.request",
-        statement.verify_in(origin),
-    )?;
+    let order = NamedOrder::behind(&view)
+        .filter(|order| order.subject() == statement.request)
+        .ok_or_else(|| Problem::input("signed.request", "other", "it is about another order"))?;
+    check_signature(true, "signed.request", statement.verify_in(origin))?;
 
     // A silent jurisdiction must not hold the others up.
     let mut outcome = Ok(());
     for place in &console.facts.detail.jurisdictions {
-        let ending = order_endings::ending(statement.clone(), &view, None);
+        let ending = order.ending(statement.clone(), None);
         outcome = outcome.and(order_endings::log(&console.cluster, *place, ending).await);
     }
     outcome?;

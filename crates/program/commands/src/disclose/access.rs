@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use bailiwick_casework::profile::Profile;
+use bailiwick_casework::same_case::is_ended;
 use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::{Cluster, calls};
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
@@ -12,7 +13,8 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{RequestState, ShardId};
 
-/// Refuses the answer to a request that was recalled, or whose jurisdiction is frozen.
+/// Refuses the answer to a request that was recalled, whose order has ended, or whose jurisdiction
+/// is frozen.
 ///
 /// # Errors
 /// Returns the refusal, or the failure to ask the vaults.
@@ -21,10 +23,13 @@ pub(super) async fn check_not_stopped(
     view: &RequestView,
 ) -> Result<(), Failure> {
     let what = "the answer is withheld";
+    let remedy = "do not send this answer, and delete any copy of it";
     if view.state.is_end() {
         let why = format!("the request has ended as {}", view.state);
-        let remedy = "do not send this answer, and delete any copy of it";
         return Err(Failure::refused(what, why, remedy));
+    }
+    if is_ended(view, &[]) {
+        return Err(Failure::refused(what, "the order has ended", remedy));
     }
 
     check_not_frozen(cluster, view, what).await

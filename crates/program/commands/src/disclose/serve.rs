@@ -46,6 +46,7 @@ use bailiwick_casework::disclose::handout::Handout;
 use bailiwick_casework::disclose::kept_packages::{self, delete_old, delete_unfinished, packages};
 use bailiwick_casework::mail::MAILED_FILE_BYTES;
 use bailiwick_casework::profile::{Profile, missing};
+use bailiwick_casework::same_case::is_ended;
 use bailiwick_casework::whole_order::enclosures::{LETTER, OrderLetter};
 use bailiwick_client::intake::read_request;
 use bailiwick_client::recipient::{acknowledge_later, log_answer};
@@ -502,7 +503,9 @@ async fn list(
 
         for (line, found) in lines.iter().zip(join_all(reads).await) {
             let is_listed = match found {
-                Ok(Ok(view)) => view.is_some_and(|view| !view.state.is_end()),
+                Ok(Ok(view)) => {
+                    view.is_some_and(|view| !view.state.is_end() && !is_ended(&view, &[]))
+                }
                 _ => sees_all,
             };
             if is_listed {

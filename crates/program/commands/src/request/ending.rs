@@ -1,7 +1,7 @@
 //! Signs the ending of a request's order, or its revocation, and logs it in every jurisdiction that
 //! accepts the order. Approvers see only their own jurisdiction's log, so each must be told.
 
-use bailiwick_casework::order_endings::{self, other_places};
+use bailiwick_casework::order_endings::{self, NamedOrder};
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_casework::same_case::{may_share_order, others_of_case};
 use bailiwick_client::CallFailure;
@@ -13,7 +13,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::{Jurisdiction, RejectionCode};
+use bailiwick_types::Jurisdiction;
 use futures::future::join_all;
 
 use crate::caller::Caller;
@@ -34,15 +34,15 @@ pub(super) async fn state(
     what: Stated,
 ) -> Result<(), Failure> {
     let profile = &caller.profile;
-    let subject = order_endings::subject(view).ok_or_else(|| {
+    let order = NamedOrder::behind(view).ok_or_else(|| {
         let reason = "the request has no order";
         Failure::refused("nothing was signed", reason, "use `request recall`")
     })?;
     let by = profile.name.clone();
-    let statement = CaseStatement::sign(subject, what, by, bailiwick_client::now(), key);
+    let statement = CaseStatement::sign(order.subject(), what, by, bailiwick_client::now(), key);
     let log_in = async |place: Jurisdiction| {
         let key = pseudonym_key(profile, place).ok();
-        let ending = order_endings::ending(statement.clone(), view, key.as_ref());
+        let ending = order.ending(statement.clone(), key.as_ref());
         order_endings::log(&caller.cluster, place, ending).await
     };
 
@@ -57,9 +57,8 @@ pub(super) async fn state(
         .into_iter()
         .filter_map(|place| profile.policy(place, None).ok())
         .collect();
-    let places = other_places(&caller.cluster, policies.iter().collect(), view)
-        .await
-        .or_fail(INCOMPLETE)?;
+    let mut places = order.accepting(cluster.jurisdictions(), &policies);
+    places.retain(|place| *place != here);
     let outcomes = join_all(places.iter().map(|place| log_in(*place))).await;
 
     let mut faults = Vec::new();
@@ -68,13 +67,7 @@ pub(super) async fn state(
             Ok(()) => name_other_parts(caller, place, view).await,
             failed => failed,
         };
-        match outcome {
-            Ok(()) => {}
-            Err(failure) if is_not_enrolled(&failure) => note(&format!(
-                "you cannot state this in {place}. A colleague who can must run the command too"
-            )),
-            Err(failure) => faults.push(format!("{place}: {failure}")),
-        }
+        faults.extend(outcome.err().map(|failure| format!("{place}: {failure}")));
     }
 
     let after = read_request(&caller.cluster, here, view.id).await;
@@ -86,13 +79,6 @@ pub(super) async fn state(
     Err(Failure::refused(INCOMPLETE, faults.join("; "), remedy))
 }
 
-fn is_not_enrolled(failure: &CallFailure) -> bool {
-    matches!(
-        failure.rejection_code(),
-        Some(RejectionCode::NotEnrolled | RejectionCode::CasePerson)
-    )
-}
-
 /// Names the order's other requests in `place`, and those that may be for a differently typed copy.
 /// Only a person can recognise such a copy.
 async fn name_other_parts(
@@ -100,6 +86,7 @@ async fn name_other_parts(
     place: Jurisdiction,
     view: &RequestView,
 ) -> Result<(), CallFailure> {
+    let order_id = |view: &RequestView| view.case.as_ref().map(|case| case.ticket.order);
     let list = others_of_case(&caller.cluster, place, view).await?;
     if list.more {
         note(&format!(
@@ -111,7 +98,7 @@ async fn name_other_parts(
         let other = read_request(&caller.cluster, place, summary.id).await?;
         let id = &other.id.to_string()[..8];
         let state = other.state;
-        if order_endings::subject(&other) == order_endings::subject(view) {
+        if order_id(&other) == order_id(view) {
             note(&format!(
                 "{id} in {place} has the same order, and is {state}"
             ));

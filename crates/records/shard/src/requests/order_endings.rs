@@ -28,9 +28,9 @@ use crate::rejection::{CaseRejection, Rejection, SignerRejection};
 use crate::state::rows::{CertificateRow, parse, read, write};
 use crate::state::tables::{CERTIFICATES, ORDER_ENDINGS};
 
-/// How often one person can state that one order stands.
-const REVOCATIONS_PER_PERSON: usize = 16;
-/// How far a revocation's time may be from the log's.
+/// How often one key can make the same statement about one order.
+const STATEMENTS_PER_KEY: usize = 64;
+/// How far a statement's time may be from the log's.
 const CLOCK_SLACK: Duration = Duration::from_mins(5);
 
 /// An ending or a revocation, with its place in the audit log.
@@ -56,8 +56,9 @@ pub(crate) fn record(machine: &mut Machine<'_>, ending: OrderEnding) -> Result<O
     if is_repeated(statement, &known) {
         return Ok(Outcome::Accepted);
     }
+    check_room(statement, &known)?;
     if what == Stated::Reinstated {
-        check_revocation(machine, statement, &known)?;
+        check_signed_now(machine, statement)?;
     }
 
     let key = [&order.0[..], &(known.len() as u32).to_be_bytes()].concat();
@@ -165,13 +166,9 @@ fn rows(store: &dyn ReadStore, order: Digest) -> Result<Vec<EndingRow>, StoreErr
 /// Returns whether a statement adds nothing. A desk sends its endings again at each start, perhaps
 /// under a new key, and that must not undo a revocation.
 fn is_repeated(statement: &CaseStatement, known: &[EndingRow]) -> bool {
-    let statements = || known.iter().rev().map(|row| &row.ending.statement);
-    let is_alike = |known: &CaseStatement| known.by == statement.by && known.what == statement.what;
-
-    statements().any(|known| is_alike(known) && known.at == statement.at)
-        || statements()
-            .take_while(|known| known.what.ends_order())
-            .any(is_alike)
+    known.iter().map(|row| &row.ending.statement).any(|known| {
+        (&known.by, &known.what, known.at) == (&statement.by, &statement.what, statement.at)
+    })
 }
 
 /// Checks that the statement's signer, or a service that may speak for her, has sent it, and that
@@ -232,25 +229,29 @@ fn is_reviewer(machine: &Machine<'_>, key: &IdentityKey) -> Result<bool, StoreEr
     Ok(false)
 }
 
-/// Checks that a revocation was signed just now, and that its signer has not made too many.
-fn check_revocation(
+/// Checks that a statement was signed just now, because it counts for a time from its signature.
+pub(super) fn check_signed_now(
     machine: &Machine<'_>,
     statement: &CaseStatement,
-    known: &[EndingRow],
-) -> Result<(), Stop> {
+) -> Result<(), Rejection> {
     let now = machine.stamp;
-    if !(now.minus(CLOCK_SLACK)..=now.plus(CLOCK_SLACK)).contains(&statement.at) {
-        return Err(Rejection::Malformed.into());
+    if (now.minus(CLOCK_SLACK)..=now.plus(CLOCK_SLACK)).contains(&statement.at) {
+        Ok(())
+    } else {
+        Err(Rejection::Malformed)
     }
+}
 
+fn check_room(statement: &CaseStatement, known: &[EndingRow]) -> Result<(), CaseRejection> {
     let earlier = known
         .iter()
         .map(|row| &row.ending.statement)
-        .filter(|known| known.what == Stated::Reinstated && known.key == statement.key)
+        .filter(|known| known.what == statement.what && known.key == statement.key)
         .count();
-    if earlier >= REVOCATIONS_PER_PERSON {
-        let limit = REVOCATIONS_PER_PERSON as u32;
-        return Err(CaseRejection::TooMany { limit }.into());
+    if earlier < STATEMENTS_PER_KEY {
+        Ok(())
+    } else {
+        let limit = STATEMENTS_PER_KEY as u32;
+        Err(CaseRejection::TooMany { limit })
     }
-    Ok(())
 }

@@ -107,6 +107,7 @@ pub(crate) fn record_statement(
         return record_without_effect(machine, &row, case, statement);
     }
     if statement.what == Stated::MailboxChecked {
+        order_endings::check_signed_now(machine, &statement)?;
         return record_without_effect(machine, &row, case, statement);
     }
 

@@ -105,7 +105,6 @@ fn a_repeated_ending_does_not_undo_its_revocation() {
     let ending = world.about_order(ORDER, "intake-2", Stated::Withdrawn);
     world.by("intake-2", ending.clone());
     world.pass(1);
-    world.end_order(ORDER, "intake-2", Stated::Withdrawn);
     world.end_order(ORDER, "intake-3", Stated::Reinstated);
 
     let again = enter(&mut world, 1, 2);
@@ -113,6 +112,19 @@ fn a_repeated_ending_does_not_undo_its_revocation() {
     assert_eq!(statements(&world, first), ["withdrawn", "reinstated"]);
     assert_eq!(world.view(again).state, State::InReview);
     assert!(statements(&world, again).is_empty());
+
+    world.pass(1);
+    world.end_order(ORDER, "intake-2", Stated::Withdrawn);
+    assert_eq!(world.view(again).state, State::Withdrawn);
+}
+
+/// A restore can lose a revocation that the approvers remember, so they release again.
+#[test]
+fn a_second_ending_counts_although_the_vault_knows_no_revocation() {
+    let mut world = stocked();
+    world.adopt();
+    world.end_order(ORDER, "intake-2", Stated::Withdrawn);
+    let again = enter(&mut world, 1, 1);
 
     world.pass(1);
     world.end_order(ORDER, "intake-2", Stated::Withdrawn);

@@ -43,7 +43,8 @@ pub(crate) struct Endings {
 
 /// One reason for which the order of a request has ended.
 struct OrderEnd {
-    is_objection: bool,
+    /// What it means for another request of that very order.
+    for_own_order: Ending,
     /// The statement's leaf. An overdue validation has the index 0, and the time of its deadline.
     place: LeafPlace,
     /// An order that was issued after this time is a new one, which the ending cannot mean.
@@ -87,11 +88,12 @@ impl Endings {
 
             for end in stated_ends(sources, case).chain(overdue.map(OrderEnd::overdue)) {
                 // The very same order is no new one, even if it is dated ahead.
-                let ending = match (is_same_order, end.is_objection) {
-                    (true, false) => Ending::SameOrder,
-                    (true, true) => Ending::Objection,
-                    (false, _) if issued_at <= end.dated => Ending::SameCase,
-                    (false, _) => continue,
+                let ending = if is_same_order {
+                    end.for_own_order
+                } else if issued_at <= end.dated {
+                    Ending::SameCase
+                } else {
+                    continue;
                 };
                 let gravest = endings.concerning.entry(*id).or_insert(ending);
                 *gravest = ending.min(*gravest);
@@ -127,7 +129,8 @@ impl Endings {
                 (false, _) => continue,
             };
 
-            if !is_revoked(sources, logged.order(), statement, *place) {
+            let is_objection = statement.what == Stated::EnforcingObjected;
+            if is_objection || !is_revoked(sources, logged.order(), statement, *place) {
                 self.of_whole_orders = self.of_whole_orders.into_iter().chain([ending]).min();
                 self.places.push(*place);
             }
@@ -196,7 +199,7 @@ impl EarlierRequests {
             .filter(|(_, history)| {
                 history.refusal().is_none()
                     && history.recall().is_none()
-                    && history.releases().is_empty()
+                    && !history.has_released_records()
             })
             .map(|(id, _)| *id)
             .filter(|id| orders.case(*id).and_then(CaseHistory::order_id).is_some())
@@ -209,7 +212,7 @@ impl EarlierRequests {
 impl OrderEnd {
     fn overdue(due: Timestamp) -> Self {
         Self {
-            is_objection: false,
+            for_own_order: Ending::SameOrder,
             place: LeafPlace {
                 index: 0,
                 logged_at: due,
@@ -255,28 +258,35 @@ fn stopped_with(follower: &LogFollower, id: RequestId, case: &CaseHistory) -> Ve
         .collect()
 }
 
-/// Iterates over the endings of a request's order that have not been revoked.
+/// Iterates over the endings of a request's order that are in force.
+///
+/// A revocation leaves an objection to the rights panel, because its signers may have meant only a
+/// withdrawal, and may not know of another state's objection.
 fn stated_ends<'a>(
     sources: &'a CaseSources<'_>,
     case: &'a CaseHistory,
 ) -> impl Iterator<Item = OrderEnd> {
-    statements_that_end(sources.follower, case)
-        .filter(move |(statement, place)| {
-            let order = case.order_id();
-            !order.is_some_and(|order| is_revoked(sources, order, statement, *place))
+    statements_that_end(sources.follower, case).filter_map(move |(statement, place)| {
+        let order = case.order_id();
+        let is_revoked = order.is_some_and(|order| is_revoked(sources, order, statement, place));
+        let for_own_order = match (&statement.what, is_revoked) {
+            (Stated::EnforcingObjected, false) => Ending::Objection,
+            (Stated::EnforcingObjected, true) => Ending::SameCase,
+            (_, false) => Ending::SameOrder,
+            (_, true) => return None,
+        };
+
+        // A signer's wrong clock must not date an ending before a request that it has stopped.
+        let entered_at = case
+            .order()
+            .filter(|(_, entry)| entry.index < place.index)
+            .map_or(Timestamp::default(), |(_, entry)| entry.logged_at);
+        Some(OrderEnd {
+            for_own_order,
+            place,
+            dated: statement.at.min(place.logged_at).max(entered_at),
         })
-        .map(move |(statement, place)| {
-            // A signer's wrong clock must not date an ending before a request that it has stopped.
-            let entered_at = case
-                .order()
-                .filter(|(_, entry)| entry.index < place.index)
-                .map_or(Timestamp::default(), |(_, entry)| entry.logged_at);
-            OrderEnd {
-                is_objection: statement.what == Stated::EnforcingObjected,
-                place,
-                dated: statement.at.min(place.logged_at).max(entered_at),
-            }
-        })
+    })
 }
 
 /// Iterates over the requests that were logged after `place`, and whose order has ended.

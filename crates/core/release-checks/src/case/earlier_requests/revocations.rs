@@ -32,7 +32,7 @@ pub(super) fn is_revoked(
 
     // Leaves of an earlier log all have the index 0.
     let is_later = |later: &LeafPlace| {
-        place.index < later.index || (later.index == 0 && place.logged_at < later.logged_at)
+        place.index < later.index || (place.index == 0 && place.logged_at < later.logged_at)
     };
 
     // A vault could keep the revocation of an earlier ending back, and log it now.

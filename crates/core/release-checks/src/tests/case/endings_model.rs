@@ -46,8 +46,10 @@ struct Entry {
     is_before_retraction: bool,
     /// Whether its order has ended since its entry, even if that was revoked.
     is_before_ending: bool,
-    /// The time of an objection to it that is in force.
+    /// The time of the last objection to it.
     objected_at: Option<Timestamp>,
+    /// Whether that objection has not been revoked.
+    is_objection_in_force: bool,
     logged: Case,
 }
 
@@ -96,7 +98,7 @@ fn expected_row(
     };
 
     let repeats_objected = of_case().any(|entry| {
-        entry.order == order && entry.objected_at.is_some() && (entry.is_narrow || !is_narrow)
+        entry.order == order && entry.is_objection_in_force && (entry.is_narrow || !is_narrow)
     });
     let is_duplicate = of_case().any(|entry| {
         (is_narrow || !entry.is_narrow)
@@ -252,6 +254,7 @@ impl History {
             is_before_retraction: false,
             is_before_ending: false,
             objected_at: None,
+            is_objection_in_force: false,
             logged,
         });
         row
@@ -268,15 +271,12 @@ impl History {
 
         self.endings.retain(|(ended, _)| *ended != order);
         for place in &mut self.places {
-            place
-                .objected_before_restore
-                .retain(|ended| *ended != order);
             for entry in place
                 .entries
                 .iter_mut()
                 .filter(|entry| entry.order == order)
             {
-                entry.objected_at = None;
+                entry.is_objection_in_force = false;
             }
         }
     }
@@ -302,6 +302,7 @@ impl History {
                 let story = &mut place.story;
                 story.log_statement(&entry.logged, "otto", Stated::EnforcingObjected);
                 entry.objected_at = Some(now);
+                entry.is_objection_in_force = true;
                 place.recall_where(|entry| entry.order == order);
                 place.stop(order);
             }

@@ -90,6 +90,7 @@ fn entry(request: RequestKey, order: Option<String>) -> Entry {
     Entry {
         request,
         order: order.map(|order| EnteredOrder {
+            order_id: None,
             jurisdiction: request.0,
             request: request.1,
             order,
