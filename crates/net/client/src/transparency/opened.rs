@@ -177,7 +177,7 @@ fn releasing_approvers(about: &[&LeafContent]) -> BTreeSet<(Role, Slot)> {
     about[since..]
         .iter()
         .filter_map(|content| match content {
-            LeafContent::Release(intent) => Some((intent.role, intent.slot)),
+            LeafContent::Release(intent) if intent.count > 0 => Some((intent.role, intent.slot)),
             _ => None,
         })
         .collect()
