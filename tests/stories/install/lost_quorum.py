@@ -11,6 +11,7 @@ from follow import Host, Reader, Step, read_guide, require, wait_for
 PAGE = "operators/lost-quorum.md"
 LOST = ["legal-3", "legal-4"]
 ALICE = ("alice", "+33199001234")
+LOGIN = "--account bob --residence FR --address 9.9.9.9 --event login --at $(date -u +%FT%TZ)"
 SENTENCE = r"we may have lost data that they stored between .*? \(UTC\)"
 
 
@@ -55,8 +56,7 @@ def check_departed_reviewers(reader: Reader) -> None:
         scrapes = "".join(hosts[name].run("curl --silent http://127.0.0.1:7421/metrics")[1] for name in follow.VAULTS)
         return re.findall(r"^bailiwick_jurisdiction_answers_orders\S* (\d)", scrapes, re.MULTILINE)
 
-    login = "--account bob --residence FR --address 9.9.9.9 --at $(date -u +%FT%TZ)"
-    run(reader, "backend-1", f"bailiwick record put {login}")
+    run(reader, "backend-1", f"bailiwick record put {LOGIN}")
     wait_for(lambda: metric() == ["1"], "the metric says that a sound cluster answers no orders")
 
     for person, approver in zip(["fay", "finn"], LOST, strict=True):
@@ -166,6 +166,7 @@ def main(hosts: dict[str, Host]) -> None:
 
     # The backend sends the number again, and the open order is answered under its old reference.
     follow_steps(reader, whole_path[2:])
+    run(reader, "backend-1", f"bailiwick record put {LOGIN} | grep 'stored in FR'")
     run(reader, "olga", "bailiwick status --check")
     require("6 of 6, needs 4" in said(hosts["olga"], "bailiwick status"), "the guide's committees are not 4 of 6")
     print("== the new cluster has answered the open order")
