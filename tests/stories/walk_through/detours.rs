@@ -12,6 +12,7 @@ use super::search::order;
 use super::team::Case;
 
 mod decisions;
+mod endings;
 mod entering;
 mod freeze;
 mod holds;
@@ -42,6 +43,7 @@ pub(super) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         decisions::a_denied_emergency(cluster).boxed_local(),
         decisions::a_validation_on_paper(cluster).boxed_local(),
         decisions::the_queue_in_pages(cluster).boxed_local(),
+        endings::a_narrower_order_is_enclosed(cluster).boxed_local(),
         entering::a_pdf_is_typed_in(cluster).boxed_local(),
         entering::a_narrower_request(cluster).boxed_local(),
         entering::again_after_a_wrong_denial(cluster).boxed_local(),
