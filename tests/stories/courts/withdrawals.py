@@ -2,6 +2,7 @@
 
 import re
 
+from browser import Browser
 from office import Office
 from services import wait_for
 
@@ -46,3 +47,16 @@ def withdraw_as_earlier_desks_did(model: Model, office: Office) -> None:
     wait_for(f"the withdrawal of {case}", lambda: office.is_stated_withdrawn(request))
     assert office.read_request(request)["state"] == state, "the answer must stand"
     check_not_refused(office, case)
+    revoke_with_passkeys(office, request)
+
+
+def revoke_with_passkeys(office: Office, request: str) -> None:
+    """A clerk and a legal reviewer revoke a withdrawal in their consoles, each in her own name."""
+    clerk, reviewer = office.colleague, Browser(office.clerk.origin, "dora")
+    page = clerk.submit(clerk.load(f"/requests/DE/{request}"), "/state", {"what": "reinstated"}, "reinstated")
+    clerk.sign(page, "/decide")
+    page = reviewer.submit(reviewer.load(f"/cases/DE/{request}"), f"/cases/DE/{request}/reinstate", {})
+    reviewer.sign(page, "/decide")
+
+    statements = office.read_request(request)["case"]["statements"]
+    assert [statement["by"] for statement in statements if statement["what"] == "reinstated"] == ["noah", "dora"]
