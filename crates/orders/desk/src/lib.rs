@@ -16,9 +16,10 @@
 //! ```text
 //! service   openapi reload routes
 //! tasks     announcements backup order_book reminders
-//! calls     accounts arrivals assignments authorities call_backs cases corrections entering entry_plan
-//!           erasures found holds letters mail missing_parts objections office order_case orders
-//!           pending preservations reports requests scans signers todo user_notice yearly_report
+//! calls     accounts arrivals assignments authorities call_backs cases corrections doubtful_accounts
+//!           endings entering entry_plan erasures found holds letters mail missing_parts objections
+//!           office order_case orders pending preservations reports requests scans signers todo
+//!           user_notice yearly_report
 //! shared    access entry_reply further_parts inbox_keys last_views others_requests own_register
 //!           repetitions voided
 //! store     inbox

@@ -4,6 +4,8 @@
 //! The targets of a request come from its scope, and never from the records that it selected.
 //! Naming only the accounts with records would tell an authority what a refusal withholds.
 
+use std::collections::BTreeSet;
+
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
 use bailiwick_answer::last_address::Unasked;
@@ -26,7 +28,6 @@ use crate::connections::address_span;
 use crate::declared_thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
 use crate::same_case::{may_share_order, others_of_case};
-use crate::whole_order::SearchSummary;
 
 /// The part of an order that a request covers. The default stands for an order that was never
 /// entered.
@@ -251,7 +252,7 @@ impl Coverage {
         &mut self,
         view: &RequestView,
         order: &OrderSaid,
-        searches: &[SearchSummary],
+        leads_to: impl Fn(&str, &BTreeSet<SubjectPseudonym>) -> bool,
     ) {
         let has_blank = self.targets.last().is_none_or(|target| target == BLANK);
         if !has_blank || view.request.purpose == Purpose::Search {
@@ -261,10 +262,7 @@ impl Coverage {
         self.targets.retain(|target| target != BLANK);
         let subjects = subjects(view);
         for target in &order.targets {
-            if searches
-                .iter()
-                .any(|search| search.leads_to(target, &subjects))
-            {
+            if leads_to(target, &subjects) {
                 self.targets.push(target.clone());
             } else {
                 self.has_other_targets |= Identifier::parse(target).is_some();
