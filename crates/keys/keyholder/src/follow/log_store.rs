@@ -40,7 +40,9 @@ use bailiwick_release_checks::{
     OrderHistory, PartitionFacts, SecondLooks,
 };
 use bailiwick_tlog::SignedCheckpoint;
-use bailiwick_types::{Digest, Jurisdiction, codec};
+use bailiwick_types::{Jurisdiction, codec};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::keys::keystore::{Keystore, KeystoreError, replace_checked_file, replace_file};
 use crate::wrapping::{damaged_file_error, io_error_for, read};
@@ -267,38 +269,22 @@ type State = (
 );
 
 fn encode(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
-    let state = encode_without_endings(follower)?;
-    match follower.order_history().endings() {
-        [] => Ok(state),
-        endings => Ok([FORM_WITH_ENDINGS, &codec::encode_file(&(endings, state))?].concat()),
-    }
-}
-
-fn encode_without_endings(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
-    let state = encode_without_retractions(follower)?;
-    match follower.retraction_markers() {
-        [] => Ok(state),
-        markers => Ok([
-            FORM_WITH_RETRACTIONS,
-            &codec::encode_file(&(markers, state))?,
-        ]
-        .concat()),
-    }
-}
-
-fn encode_without_retractions(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
-    let state = encode_without_thefts(follower)?;
-    match follower.theft_markers() {
-        [] => Ok(state),
-        markers => Ok([FORM_WITH_THEFTS, &codec::encode_file(&(markers, state))?].concat()),
-    }
-}
-
-fn encode_without_thefts(follower: &LogFollower) -> Result<Vec<u8>, codec::CodecError> {
     let state = encode_without_growths(follower)?;
-    match follower.partitions().growths() {
+    let state = add_list(FORM_WITH_GROWTHS, follower.partitions().growths(), state)?;
+    let state = add_list(FORM_WITH_THEFTS, follower.theft_markers(), state)?;
+    let state = add_list(FORM_WITH_RETRACTIONS, follower.retraction_markers(), state)?;
+    add_list(FORM_WITH_ENDINGS, follower.order_history().endings(), state)
+}
+
+/// Wraps a saved state in the `form` that adds `list` to it, unless the list is empty.
+fn add_list<T: Serialize>(
+    form: &[u8],
+    list: &[T],
+    state: Vec<u8>,
+) -> Result<Vec<u8>, codec::CodecError> {
+    match list {
         [] => Ok(state),
-        growths => Ok([FORM_WITH_GROWTHS, &codec::encode_file(&(growths, state))?].concat()),
+        _ => Ok([form, &codec::encode_file(&(list, state))?].concat()),
     }
 }
 
@@ -334,39 +320,30 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
 /// Decodes a follower's saved state. Returns `None` if the bytes match no format that any build has
 /// written.
 fn decode(bytes: &[u8]) -> Option<LogFollower> {
-    let Some(bytes) = bytes.strip_prefix(FORM_WITH_ENDINGS) else {
-        return decode_without_endings(bytes);
-    };
-    let (endings, state): (_, Vec<u8>) = codec::decode_file(bytes).ok()?;
-    let follower = decode_without_endings(&state)?;
-    let history = follower.order_history().clone().with_endings(endings);
-    Some(follower.with_order_history(history))
-}
+    let (endings, state) = take_list(FORM_WITH_ENDINGS, bytes.to_vec())?;
+    let (retractions, state) = take_list(FORM_WITH_RETRACTIONS, state)?;
+    let (thefts, state) = take_list(FORM_WITH_THEFTS, state)?;
+    let (growths, state) = take_list(FORM_WITH_GROWTHS, state)?;
 
-fn decode_without_endings(bytes: &[u8]) -> Option<LogFollower> {
-    let Some(bytes) = bytes.strip_prefix(FORM_WITH_RETRACTIONS) else {
-        return decode_without_retractions(bytes);
-    };
-    let (markers, state): (_, Vec<u8>) = codec::decode_file(bytes).ok()?;
-    Some(decode_without_retractions(&state)?.with_retraction_markers(markers))
-}
-
-fn decode_without_retractions(bytes: &[u8]) -> Option<LogFollower> {
-    let Some(bytes) = bytes.strip_prefix(FORM_WITH_THEFTS) else {
-        return decode_without_thefts(bytes);
-    };
-    let (markers, state): (Vec<Digest>, Vec<u8>) = codec::decode_file(bytes).ok()?;
-    Some(decode_without_thefts(&state)?.with_theft_markers(markers))
-}
-
-fn decode_without_thefts(bytes: &[u8]) -> Option<LogFollower> {
-    let Some(bytes) = bytes.strip_prefix(FORM_WITH_GROWTHS) else {
-        return decode_without_growths(bytes);
-    };
-    let (growths, state): (Vec<(u16, u64)>, Vec<u8>) = codec::decode_file(bytes).ok()?;
     let follower = decode_without_growths(&state)?;
     let partitions = follower.partitions().clone().with_growths(growths);
-    Some(follower.with_partitions(partitions))
+    let history = follower.order_history().clone().with_endings(endings);
+    let follower = follower
+        .with_partitions(partitions)
+        .with_order_history(history);
+    Some(
+        follower
+            .with_theft_markers(thefts)
+            .with_retraction_markers(retractions),
+    )
+}
+
+/// Undoes [`add_list`].
+fn take_list<T: DeserializeOwned>(form: &[u8], state: Vec<u8>) -> Option<(Vec<T>, Vec<u8>)> {
+    match state.strip_prefix(form) {
+        Some(wrapped) => codec::decode_file(wrapped).ok(),
+        None => Some((Vec::new(), state)),
+    }
 }
 
 fn decode_without_growths(bytes: &[u8]) -> Option<LogFollower> {
