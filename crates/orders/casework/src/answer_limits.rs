@@ -67,9 +67,17 @@ impl AnswerLimits {
             None
         };
 
-        let (retention, unstated_retention) = affecting(custody, starts.collect(), now)
-            .into_iter()
-            .partition(|limit| limit.days.is_some());
+        let (retention, mut unstated_retention): (Vec<RetentionLimit>, Vec<RetentionLimit>) =
+            affecting(custody, starts.collect(), now)
+                .into_iter()
+                .partition(|limit| limit.days.is_some());
+
+        // The request's id depends on these limits, and a repeated call must give the same id. No
+        // answer prints this time, and a later one only keeps the reservation.
+        for limit in &mut unstated_retention {
+            limit.kept_from = request.not_after;
+        }
+
         Self {
             retention,
             unstated_retention,
