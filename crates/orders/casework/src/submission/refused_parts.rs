@@ -13,7 +13,7 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::ticket::OrderTicket;
 use bailiwick_policy::Policy;
 use bailiwick_policy::lead::Leads;
-use bailiwick_types::{Jurisdiction, RequestState, Timestamp};
+use bailiwick_types::{Jurisdiction, RequestState};
 use futures::future::{BoxFuture, join_all};
 use tokio::time::timeout;
 
@@ -49,7 +49,7 @@ pub(super) fn check<'a>(
             .flat_map(|parts| parts.ok().flatten().unwrap_or_default())
             .collect();
 
-        match opposed_by(request, ticket, &parts, bailiwick_client::now()) {
+        match opposed_by(request, ticket, &parts) {
             Some(place) => Err(SubmissionError::PanelRefused(place)),
             None => Ok(()),
         }
@@ -84,16 +84,10 @@ fn opposed_by(
     request: &DisclosureRequest,
     ticket: &OrderTicket,
     parts: &[RequestView],
-    now: Timestamp,
 ) -> Option<Jurisdiction> {
-    // Only a signed order has the same digest everywhere. An expired request for an unsigned one may
-    // belong to an older order with the same file number.
-    let signed = |ticket: &OrderTicket| ticket.signature.as_ref().map(|_| ticket.order);
     let is_of_order = |view: &&RequestView| {
-        view.case
-            .iter()
-            .any(|case| signed(&case.ticket) == signed(ticket))
-            && (ticket.signature.is_some() || now < view.request.not_after)
+        let mut cases = view.case.iter();
+        cases.any(|case| case.ticket.order == ticket.order)
     };
     let has_relented = |refused: &RequestView| {
         parts.iter().filter(is_of_order).any(|later| {
@@ -129,7 +123,7 @@ mod tests {
     use bailiwick_testkit::parties::name;
     use bailiwick_testkit::requests::{in_review, request};
     use bailiwick_testkit::views::view_about;
-    use bailiwick_types::{Digest, Slot, SubjectPseudonym};
+    use bailiwick_types::{Digest, Slot, SubjectPseudonym, Timestamp};
 
     use super::*;
 
@@ -189,8 +183,7 @@ mod tests {
     }
 
     fn opposed(here: &str, order: u8, parts: &[RequestView]) -> Option<String> {
-        opposed_by(&about(here, 1), &ticket(order), parts, Timestamp(9))
-            .map(|place| place.to_string())
+        opposed_by(&about(here, 1), &ticket(order), parts).map(|place| place.to_string())
     }
 
     #[test]
@@ -201,13 +194,27 @@ mod tests {
         assert_eq!(opposed("NL", 1, &parts), france);
         assert_eq!(opposed("NL", 2, &parts), None, "another order");
         assert_eq!(opposed("FR", 1, &parts), None, "the same panel");
-        let other_person = opposed_by(&about("FR", 2), &ticket(1), &parts, Timestamp(9));
+        let other_person = opposed_by(&about("FR", 2), &ticket(1), &parts);
         assert!(other_person.is_some(), "that panel would not be asked");
 
         parts.push(part("DE", 3, Decision::Approve));
         assert_eq!(opposed("NL", 1, &parts), france, "another panel");
         parts.push(part("FR", 3, Decision::Approve));
         assert_eq!(opposed("NL", 1, &parts), None);
+    }
+
+    #[test]
+    fn a_refusal_does_not_stop_another_typed_order_of_the_case() {
+        let typed = |order| OrderTicket {
+            signature: None,
+            ..ticket(order)
+        };
+        let mut refused = part("FR", 1, REFUSE);
+        refused.case.as_mut().expect("an order").ticket = typed(1);
+
+        let parts = [refused];
+        assert!(opposed_by(&about("NL", 2), &typed(1), &parts).is_some());
+        assert_eq!(opposed_by(&about("NL", 2), &typed(2), &parts), None);
     }
 
     #[test]
