@@ -33,10 +33,9 @@ pub struct Versions {
     pub corrections: Vec<Correction>,
     /// The authority's withdrawal of the order.
     pub withdrawal: Option<OrderChange>,
-    /// The withdrawals that a correction has followed, each with the number of entries that the case
-    /// had then. Those versions stay ended.
+    /// The withdrawn versions that a correction has followed. They stay ended.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub earlier_withdrawals: Vec<(OrderChange, usize)>,
+    earlier_withdrawals: Vec<Withdrawn>,
     /// The SHA-256 of each file of the earlier versions, and that of its wrapped form.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     superseded: Vec<(Digest, Digest)>,
@@ -79,6 +78,17 @@ pub struct Versions {
     /// budget.
     #[serde(skip_serializing_if = "Whereabouts::is_empty")]
     pub whereabouts: Whereabouts,
+}
+
+/// A withdrawal, with the versions of the order that it ends.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Withdrawn {
+    /// The clerk's decision.
+    pub change: OrderChange,
+    /// How many of the case's entries it ends, from the first.
+    pub entries: usize,
+    /// The SHA-256 of each file of the withdrawn version, if that was never entered.
+    pub unentered_files: Vec<Digest>,
 }
 
 /// A later version of an order. Its files stay with its message.
@@ -177,6 +187,23 @@ impl Case {
         !self.mail.versions.is_withdrawn()
             && self.current_entries().next().is_some()
             && !self.missing_parts().is_empty()
+    }
+
+    /// Returns every withdrawal that a clerk has recorded, oldest first.
+    pub fn withdrawals(&self) -> Vec<Withdrawn> {
+        let earlier = self.mail.versions.earlier_withdrawals.iter().cloned();
+        earlier.chain(self.present_withdrawal()).collect()
+    }
+
+    fn present_withdrawal(&self) -> Option<Withdrawn> {
+        Some(Withdrawn {
+            change: self.mail.versions.withdrawal.clone()?,
+            entries: self.entries.len(),
+            unentered_files: match self.current_entries().next() {
+                Some(_) => Vec::new(),
+                None => self.order_files().to_vec(),
+            },
+        })
     }
 
     /// Returns the requests that have yet to be entered for the present version.
@@ -334,16 +361,15 @@ impl Case {
             return;
         }
 
+        let withdrawn = self.present_withdrawal();
         self.stop_requests(&change);
         let versions = &mut self.mail.versions;
         versions
             .replaced
             .extend(self.entries.iter().map(|entry| entry.request));
         versions.lacks_first_date |= self.entries.is_empty();
-        let withdrawal = versions.withdrawal.take();
-        versions
-            .earlier_withdrawals
-            .extend(withdrawal.map(|withdrawal| (withdrawal, self.entries.len())));
+        versions.earlier_withdrawals.extend(withdrawn);
+        versions.withdrawal = None;
         versions.awaits_entry = true;
 
         versions.corrections.push(Correction {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use bailiwick_api::desk::OrderPackage;
-use bailiwick_case::{Case, EnteredOrder};
+use bailiwick_case::EnteredOrder;
+use bailiwick_case::versions::Withdrawn;
 use bailiwick_casework::entry::read_package;
-use bailiwick_casework::mail::messages::OrderChange;
 use bailiwick_casework::order_endings::{self, NamedOrder};
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::find_request;
@@ -21,16 +21,6 @@ use futures::future::join_all;
 use crate::Desk;
 use crate::mail::vaults::{PAUSE, PAUSE_AFTER_FAILURE};
 
-/// A withdrawal that a clerk has recorded in a case.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Withdrawal {
-    case: Digest,
-    at: Timestamp,
-    clerk: Name,
-    /// How many of the case's entries it ends, from the first.
-    entries: usize,
-}
-
 /// An ending that the desk signs for a clerk.
 #[derive(Clone, Copy)]
 struct ClerksEnding<'a> {
@@ -40,41 +30,30 @@ struct ClerksEnding<'a> {
     clerk: &'a Name,
 }
 
-fn withdrawals_in(id: Digest, case: &Case) -> Vec<Withdrawal> {
-    let versions = &case.mail.versions;
-    let earlier = versions.earlier_withdrawals.iter();
-    let present = versions.withdrawal.iter();
-    let ending = |change: &OrderChange, entries| Withdrawal {
-        case: id,
-        at: change.at,
-        clerk: change.by.clone(),
-        entries,
-    };
-    earlier
-        .map(|(change, entries)| ending(change, *entries))
-        .chain(present.map(|change| ending(change, case.entries.len())))
-        .collect()
-}
-
 /// Runs for as long as the desk does. After a start it sends every withdrawal once more, because a
 /// restore may have lost it.
 pub(crate) async fn keep_logging(desk: Arc<Desk>) {
     let mut finished = BTreeSet::new();
     loop {
         let mut pause = PAUSE;
-        let withdrawals = desk.inbox.collect(|id, case| {
-            Some(withdrawals_in(id, case)).filter(|withdrawals| !withdrawals.is_empty())
+        let cases = desk.inbox.collect(|id, case| {
+            let withdrawals = case.withdrawals();
+            (!withdrawals.is_empty()).then_some((id, withdrawals))
         });
-        for withdrawal in withdrawals.into_iter().flatten() {
-            if finished.contains(&withdrawal) {
+        let withdrawals = cases.iter().flat_map(|(id, withdrawals)| {
+            withdrawals.iter().map(move |withdrawal| (*id, withdrawal))
+        });
+        for (id, withdrawal) in Vec::from_iter(withdrawals) {
+            let key = (id, withdrawal.change.at, withdrawal.entries);
+            if finished.contains(&key) {
                 continue;
             }
 
-            if let Err(problem) = Box::pin(desk.log_withdrawal(&withdrawal)).await {
+            if let Err(problem) = Box::pin(desk.log_withdrawal(id, withdrawal)).await {
                 tracing::warn!(?problem, "could not log the withdrawal of an order");
                 pause = PAUSE_AFTER_FAILURE;
             } else {
-                finished.insert(withdrawal);
+                finished.insert(key);
             }
         }
         tokio::time::sleep(pause).await;
@@ -83,14 +62,14 @@ pub(crate) async fn keep_logging(desk: Arc<Desk>) {
 
 impl Desk {
     /// Ends each version of a withdrawn order, and the signed order that was never entered.
-    async fn log_withdrawal(&self, withdrawal: &Withdrawal) -> Result<(), Problem> {
-        let Some(case) = self.inbox.get(withdrawal.case) else {
+    async fn log_withdrawal(&self, id: Digest, withdrawal: &Withdrawn) -> Result<(), Problem> {
+        let Some(case) = self.inbox.get(id) else {
             return Ok(());
         };
         let ending = ClerksEnding {
             what: &Stated::Withdrawn,
-            at: withdrawal.at,
-            clerk: &withdrawal.clerk,
+            at: withdrawal.change.at,
+            clerk: &withdrawal.change.by,
         };
 
         // A silent jurisdiction must not hold the others up.
@@ -101,11 +80,8 @@ impl Desk {
             outcome = outcome.and(self.end_entry(entry, is_lead, ending).await);
         }
 
-        let present = case.mail.versions.withdrawal.as_ref();
-        if case.current_entries().next().is_none()
-            && present.is_some_and(|change| change.at == withdrawal.at)
-            && let Some(order) = self.signed_order(withdrawal.case, &case).await?
-        {
+        let files = withdrawal.unentered_files.clone();
+        if let Some(order) = self.signed_order(id, files).await? {
             outcome = outcome.and(self.end_everywhere(&order, ending).await);
         }
         Ok(outcome?)
@@ -138,9 +114,12 @@ impl Desk {
         here
     }
 
-    /// Returns the signed order among a case's files, if there is exactly one.
-    async fn signed_order(&self, id: Digest, case: &Case) -> Result<Option<NamedOrder>, Problem> {
-        let files = case.order_files().to_vec();
+    /// Returns the signed order among these files of the case `id`, if there is exactly one.
+    async fn signed_order(
+        &self,
+        id: Digest,
+        files: Vec<Digest>,
+    ) -> Result<Option<NamedOrder>, Problem> {
         self.in_inbox(move |inbox| {
             let mut orders = files.iter().filter_map(|file| {
                 let package: OrderPackage =

@@ -108,7 +108,17 @@ impl Desk {
             return Ok(true);
         };
 
-        for ((place, request), _) in dispatch.completes {
+        // A copy of an answer completes no request.
+        let mut requests: Vec<RequestKey> =
+            dispatch.completes.iter().map(|(key, _)| *key).collect();
+        if requests.is_empty()
+            && let Some(case) = self.inbox.get(case)
+        {
+            let entries = case.current_entries();
+            requests.extend(entries.map(|entry| (entry.jurisdiction, entry.request)));
+        }
+
+        for (place, request) in requests {
             let read = timeout(READ_TIMEOUT, find_request(&self.cluster, place, request));
             let Ok(Ok(view)) = read.await else {
                 self.mailroom.defer(mail, clock::now());
