@@ -146,7 +146,7 @@ fn check_retention(change: &Change) -> Result<(), Problem> {
     };
     let Some(terms) = &policy.terms.retention else {
         let reason = "a new policy must state how long records are kept";
-        return Err(Problem::input("change.retention", "missing", reason));
+        return Err(Problem::input("change.retention", "malformed", reason));
     };
     Retention::of_terms(terms).map(drop).map_err(|error| {
         let reason = format!("{error}, so no keys can be made for its records");

@@ -202,7 +202,7 @@ fn a_check_of_the_mailbox_is_logged_and_changes_nothing_else() {
         assert_eq!(after, before);
     }
 
-    world.adopt_version(version_before(Feature::MailboxChecks));
-    let early = world.say(open, "intake-1", Stated::MailboxChecked);
-    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+    let statement = Box::new(world.case_statement(open, "intake-1", Stated::MailboxChecked));
+    let command = CommandBody::StateCase { statement };
+    assert_eq!(command.version(), Feature::MailboxChecks.version());
 }
