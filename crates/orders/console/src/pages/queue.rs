@@ -85,6 +85,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
 
     let mut queue: QueueReply = visit.get(&address).await?;
     queue.requests.truncate(PAGE);
+    put_leads_first(&mut queue.requests);
     queue
         .requests
         .sort_by_key(|entry| entry.undecided.contains(&own) && has_quorum(entry, own));
@@ -147,6 +148,7 @@ async fn next_case(
     let Seat { role, slot } = own;
     let mut spare = None;
     for number in 0.. {
+        put_leads_first(&mut queue.requests);
         for entry in queue.requests {
             if Some(entry.id) != decided && entry.undecided.contains(&own) {
                 if !has_quorum(&entry, own) {
@@ -171,6 +173,21 @@ async fn next_case(
     }
 
     spare
+}
+
+/// Moves a case's request in the authority's own state before its other parts. Their deadlines differ
+/// by less than a second, and a reviewer can cite only her approval of that lead.
+fn put_leads_first(entries: &mut [QueueEntry]) {
+    for index in 0..entries.len() {
+        let part = &entries[index];
+        let is_its_lead = |other: &QueueEntry| {
+            other.jurisdiction == other.forum
+                && (&other.authority, &other.reference) == (&part.authority, &part.reference)
+        };
+        if let Some(distance) = entries[index..].iter().position(is_its_lead) {
+            entries[index..=index + distance].rotate_right(1);
+        }
+    }
 }
 
 fn has_quorum(entry: &QueueEntry, own: Seat) -> bool {
@@ -242,6 +259,23 @@ mod tests {
             ["2", "2", "3", "1"],
             "the next case, and then the list"
         );
+    }
+
+    #[test]
+    fn an_orders_lead_comes_before_its_other_parts() {
+        let world = World::new();
+        let queue = world.approver.queue.lock().expect("unpoisoned");
+        let entry = |place: &str, reference: &str| super::QueueEntry {
+            jurisdiction: place.parse().expect("a state"),
+            forum: "DE".parse().expect("a state"),
+            reference: reference.to_owned(),
+            ..queue.requests[0].clone()
+        };
+
+        let mut entries = [entry("FR", "1"), entry("DE", "2"), entry("DE", "1")];
+        super::put_leads_first(&mut entries);
+        let listed = entries.map(|entry| format!("{} {}", entry.jurisdiction, entry.reference));
+        assert_eq!(listed, ["DE 1", "FR 1", "DE 2"]);
     }
 
     #[tokio::test]
