@@ -228,11 +228,12 @@ class Office:
         return self.services.attempt("desk-1", "disclose", "open", *request)
 
     def open_with_and_without_desk(self, case: Case) -> None:
-        """A command opens records that are not held back. While the desk is down, a caseworker must vouch for the mailbox."""
+        """A command opens records that are not held back. While the desk is down, a caseworker must vouch first."""
         with_desk = self.open_by_command(case)
         self.services.kill_desk()
         without_desk = self.open_by_command(case)
-        self.services.run("anna", "request", "state", self.requests[case][-1], "mailbox-checked", "--jurisdiction", "DE", "--yes")
+        request = self.requests[case][-1]
+        self.services.run("anna", "request", "state", request, "mailbox-checked", "--jurisdiction", "DE", "--yes")
         overridden = self.open_by_command(case)
         self.services.restart_desk()
         for done, opens, is_silent in [(with_desk, True, False), (without_desk, False, True), (overridden, True, True)]:
