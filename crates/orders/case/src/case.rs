@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bailiwick_api::desk::ArrivalNotes;
 use bailiwick_casework::mail::messages::{Comment, EnteredHold};
-use bailiwick_casework::whole_order::SearchSummary;
+use bailiwick_casework::search_summary::SearchSummary;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 

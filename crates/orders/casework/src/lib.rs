@@ -13,8 +13,10 @@
 //! entry           turning an order into a request
 //! submission      entering that request at the vaults
 //! entered_before  recognising an order that was entered already
+//! order_endings   taking an order's ending to its jurisdictions
 //! same_case       the requests with one authority and file number
 //! search, found   orders that name a phone number or an IP address
+//! search_summary  whom a search has found, without the proofs
 //! missing_searches  the jurisdictions whose result of a search is missing
 //! custody         choosing the jurisdictions that have records of an account
 //! lookup          the desk's reply on which accounts have records
@@ -91,6 +93,7 @@ pub mod retractions;
 pub mod review;
 pub mod same_case;
 pub mod search;
+pub mod search_summary;
 pub mod sources;
 pub mod standing;
 pub mod submission;

@@ -6,7 +6,7 @@ use bailiwick_api::hold::HoldView;
 use bailiwick_case::{Case, Change};
 use bailiwick_casework::holds::coverage::{AskedCoverage, HoldCoverage, cover, is_of_order};
 use bailiwick_casework::mail::messages::EnteredHold;
-use bailiwick_casework::whole_order::SearchSummary;
+use bailiwick_casework::search_summary::SearchSummary;
 use bailiwick_client::holds::read_holds;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;

@@ -18,8 +18,8 @@ use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 use crate::correspondence::accounts::subjects;
 use crate::correspondence::coverage::{OtherParts, classify};
 use crate::same_case::{is_ended, is_refused_by_panel};
+use crate::search_summary::SearchSummary;
 use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result, repeats};
-use crate::whole_order::SearchSummary;
 
 /// What is known about an order. The default knows nothing, and so allows no denial.
 #[derive(Clone, Default)]

@@ -30,8 +30,9 @@ use super::*;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::Coverage;
 use crate::same_case::is_ended;
+use crate::search_summary::SearchSummary;
 use crate::standing::tests::{assess, heading, key, order, request};
-use crate::whole_order::{DoubtfulEvents, OrderRequest, SearchSummary, WholeOrder};
+use crate::whole_order::{DoubtfulEvents, OrderRequest, WholeOrder};
 
 fn code(code: &str) -> Jurisdiction {
     code.parse().unwrap()

@@ -5,6 +5,7 @@
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::CaseView;
+use bailiwick_envelope::origin::RecordOrigin;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};

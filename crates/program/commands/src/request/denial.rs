@@ -3,9 +3,9 @@
 
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::gate::Notes;
+use bailiwick_casework::search_summary::SearchSummary;
 use bailiwick_casework::sources::{LetterFacts, Omissions, Sources};
 use bailiwick_casework::standing::Obstacle;
-use bailiwick_casework::whole_order::SearchSummary;
 use bailiwick_client::named::{FindError, RequestName, find_request};
 use bailiwick_client::related::was_answered;
 use bailiwick_daemon::failure::Failure;
