@@ -123,9 +123,9 @@ fn the_state_machine_uses_only_pure_parts_of_casework() {
         "form_times",
         "mail",
         "search",
+        "search_summary",
         "standing",
         "tasks",
-        "whole_order",
     ];
 
     let mut used = BTreeSet::new();
