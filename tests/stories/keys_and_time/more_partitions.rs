@@ -10,7 +10,7 @@ use bailiwick_api::request::{ListLabels, LookUp};
 use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::calls::{self, Call};
 use bailiwick_client::partitions::history;
-use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR, RECIPIENT};
 use bailiwick_devcluster::policies::DRILLED as CODE;
 use bailiwick_envelope::layout::{Growth, Layout};
 use bailiwick_shard::CopiedLayout;
@@ -137,6 +137,12 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
     repeat_a_lost_growth(&story, home).await?;
     approve(&story, request)?;
     ensure!(open(&story, request, 60)?.map_err(anyhow::Error::msg)?["value"] == NUMBER);
+
+    // An answer keeps its keys until the recipient has saved it.
+    let saved = story.cluster.root().join("answer.ndjson");
+    let saved = saved.display();
+    let save = format!("disclose open {request} --jurisdiction {CODE} --out {saved}");
+    run(&story, RECIPIENT, &save)?;
 
     // The edge sends addresses to the fourth partition without a restart.
     story.clocks.forward(1)?;
