@@ -261,8 +261,8 @@ mod tests {
         );
     }
 
-    #[test]
-    fn an_orders_lead_comes_before_its_other_parts() {
+    #[tokio::test]
+    async fn an_orders_lead_comes_before_its_other_parts() {
         let world = World::new();
         let queue = world.approver.queue.lock().expect("unpoisoned");
         let entry = |place: &str, reference: &str| super::QueueEntry {
