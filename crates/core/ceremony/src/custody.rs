@@ -24,10 +24,10 @@ impl EarlierCustody {
     pub fn to_settings(self) -> String {
         let country = self
             .country
-            .map_or(String::new(), |it| format!("country = \"{it}\"\n"));
+            .map_or(String::new(), |code| format!("country = \"{code}\"\n"));
         let until = self
             .until
-            .map_or(String::new(), |it| format!("until = {it}\n"));
+            .map_or(String::new(), |until| format!("until = {until}\n"));
         format!(
             "\n# {self}. Delete this table to stop that.\n[[earlier_custody]]\n{country}kept_in = \"{}\"\n{until}",
             self.kept_in

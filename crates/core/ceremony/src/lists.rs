@@ -38,7 +38,7 @@ impl ListContent {
             let serial = u64::try_from(entry.serial()).ok()?;
             Some((serial, instant(entry.revocation_date)))
         });
-        let number = list.crl_number().and_then(|it| u64::try_from(it).ok());
+        let number = list.crl_number().and_then(|raw| u64::try_from(raw).ok());
         Some(Self {
             issuer: list.issuer().as_raw().to_vec(),
             number: number.unwrap_or(0),

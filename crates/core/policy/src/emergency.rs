@@ -27,8 +27,8 @@ impl EmergencyEvidence {
     pub fn under(policy: &Policy, forum: Jurisdiction, instrument: &Name) -> Self {
         let mut applying = instruments_for(policy, forum, instrument);
         Self {
-            by_seal: applying.clone().any(|it| it.emergency_by_seal),
-            by_call_back: applying.any(|it| it.emergency_by_call_back),
+            by_seal: applying.clone().any(|terms| terms.emergency_by_seal),
+            by_call_back: applying.any(|terms| terms.emergency_by_call_back),
         }
     }
 
@@ -66,7 +66,7 @@ fn instruments_for<'a>(
 /// Returns whether one policy lets an emergency about a victim, which `forum` issued under
 /// `instrument`, do without an offence and a breach of the terms of service.
 pub fn allows_victim_exception(policy: &Policy, forum: Jurisdiction, instrument: &Name) -> bool {
-    instruments_for(policy, forum, instrument).any(|it| it.emergency_for_victims)
+    instruments_for(policy, forum, instrument).any(|terms| terms.emergency_for_victims)
 }
 
 /// Returns whether a ticket claims an emergency without an officer's signature.

@@ -20,7 +20,7 @@ pub(crate) fn reason_for_panel(safeguards: &Safeguards, order: &Order) -> Option
     // The code `other` goes with any kind of case.
     let implied = offence
         .and_then(|offence| CaseType::of_offence(offence.as_str()))
-        .filter(|it| *it != CaseType::Other);
+        .filter(|kind| *kind != CaseType::Other);
     let is_for_panel = |kind| safeguards.escalate_case_types.contains(&kind);
     if offence.is_some_and(|offence| safeguards.speech_offences.contains(offence)) {
         Some(Reason::SpeechOffence)

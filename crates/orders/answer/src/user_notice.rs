@@ -38,7 +38,11 @@ impl NoticeLetter<'_> {
         let [authority, reference, basis] =
             [self.authority, self.reference, self.legal_basis].map(one_line);
         let forum = self.forum;
-        let kinds: Vec<&str> = self.kinds.iter().map(|it| kind(*it, language)).collect();
+        let kinds: Vec<&str> = self
+            .kinds
+            .iter()
+            .map(|category| kind(*category, language))
+            .collect();
         let kinds = kinds.join(language.of(text::AND));
         let text = text::body(
             language,

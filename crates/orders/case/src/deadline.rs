@@ -34,12 +34,15 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
 
     let hours = policies
         .flat_map(|policy| {
-            let instruments = policy.law().into_iter().flat_map(|law| &law.instruments);
-            instruments.filter(move |(name, _)| {
-                notes
-                    .forum
-                    .is_none_or(|forum| policy.sets_terms_for(forum, Some(name)))
-            })
+            policy
+                .law()
+                .into_iter()
+                .flat_map(|law| &law.instruments)
+                .filter(move |(name, _)| {
+                    notes
+                        .forum
+                        .is_none_or(|forum| policy.sets_terms_for(forum, Some(name)))
+                })
         })
         .filter(|(name, _)| match &notes.instrument {
             Some(known) => known == *name,

@@ -191,8 +191,13 @@ impl Case {
 
     /// Returns every withdrawal that a clerk has recorded, oldest first.
     pub fn withdrawals(&self) -> Vec<Withdrawn> {
-        let earlier = self.mail.versions.earlier_withdrawals.iter().cloned();
-        earlier.chain(self.present_withdrawal()).collect()
+        self.mail
+            .versions
+            .earlier_withdrawals
+            .iter()
+            .cloned()
+            .chain(self.present_withdrawal())
+            .collect()
     }
 
     fn present_withdrawal(&self) -> Option<Withdrawn> {

@@ -152,7 +152,10 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
             .collect(),
         words: words(&format!("{subject} {}", mail.text)),
         receipts: receipts_in(&format!("{subject}\n{}", mail.text)),
-        files: files.iter().map(|it| BASE64_STANDARD.encode(it)).collect(),
+        files: files
+            .iter()
+            .map(|file| BASE64_STANDARD.encode(file))
+            .collect(),
         address: is_address(&address).then_some(address),
     })
 }

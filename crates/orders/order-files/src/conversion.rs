@@ -61,8 +61,8 @@ impl Received {
 
         let unstated = Some(SubjectRole::Unstated);
         draft.state_or_assume("subject_role", self.subject_role, unstated, UNSTATED);
-        let priority =
-            Some(self.priority).filter(|it| *it != Priority::Routine || self.has_priority);
+        let priority = Some(self.priority)
+            .filter(|priority| *priority != Priority::Routine || self.has_priority);
         draft.state_or_assume("priority", priority, Some(Priority::Routine), UNSTATED);
         if self.priority == Priority::Emergency {
             let why = "the kind of emergency that the order names";

@@ -468,7 +468,9 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
                 trust.jurisdictions.iter().any(|own| {
                     service
                         .in_jurisdiction(own.jurisdiction)
-                        .is_some_and(|it| it.trust != trust_digest(&own.origin, &own.roster))
+                        .is_some_and(|served| {
+                            served.trust != trust_digest(&own.origin, &own.roster)
+                        })
                 })
             })
             .map(|service| &service.name)

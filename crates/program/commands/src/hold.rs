@@ -296,7 +296,11 @@ async fn lead(caller: &Caller, ticket: &OrderTicket) -> Result<Option<Jurisdicti
         instrument: Some(&ticket.instrument),
     };
     let mut served = served(caller).await?;
-    served.retain(|place| policies.iter().any(|it| it.jurisdiction() == *place));
+    served.retain(|place| {
+        policies
+            .iter()
+            .any(|policy| policy.jurisdiction() == *place)
+    });
     Ok(Leads::new(&policies, served).of(origin, &[]))
 }
 

@@ -175,7 +175,7 @@ impl EdgeConfig {
         if let Some(earlier) = config
             .earlier_custody
             .iter()
-            .find(|it| !writes_to(&it.kept_in))
+            .find(|earlier| !writes_to(&earlier.kept_in))
         {
             let reason = format!("{} has no entry in `pseudonym_keys`", earlier.kept_in);
             return Err(refuse(path, "earlier_custody", &reason));

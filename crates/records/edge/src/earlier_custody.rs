@@ -30,8 +30,9 @@ impl Edge {
                 .into_iter()
                 .unzip();
         endings.extend(copies.into_iter().map(Ok));
-        let check = |it: NormalisedEnding| self.check_not_awaited(it.custody).map(|()| it);
-        let endings = endings.into_iter().map(|it| check(it?)).collect();
+        let check =
+            |ending: NormalisedEnding| self.check_not_awaited(ending.custody).map(|()| ending);
+        let endings = endings.into_iter().map(|ending| check(ending?)).collect();
         let mut results = self
             .store_endings(backend, endings, over_budget, patience)
             .await;

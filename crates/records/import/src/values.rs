@@ -342,8 +342,11 @@ fn outcome(bytes: &[u8], record: &Result<RecordInput, FieldError>, mapping: &Map
     while let Some((path, value)) = unread.pop() {
         match without_type_wrappers(value) {
             Value::Object(inner) => {
-                let inner = inner.into_iter();
-                unread.extend(inner.map(|(name, value)| (format!("{path}.{name}"), value)));
+                unread.extend(
+                    inner
+                        .into_iter()
+                        .map(|(name, value)| (format!("{path}.{name}"), value)),
+                );
             }
             Value::Array(_) => {}
             Value::String(text) => values.push((Heading::new(&path, mapping), text)),

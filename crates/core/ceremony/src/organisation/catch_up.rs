@@ -63,7 +63,7 @@ impl Organisation {
     /// Revokes one certificate, which may be unknown. Returns whether it was not revoked yet.
     fn revoke_serial(&mut self, serial: u64, revoked_at: Timestamp) -> bool {
         let all_issued = &mut self.state.issued;
-        if let Some(issued) = all_issued.iter_mut().find(|it| it.serial == serial) {
+        if let Some(issued) = all_issued.iter_mut().find(|issued| issued.serial == serial) {
             let is_new = issued.revoked_at.is_none();
             issued.revoked_at.get_or_insert(revoked_at);
             return is_new;

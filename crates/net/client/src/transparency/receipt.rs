@@ -301,7 +301,7 @@ pub fn make_receipt<'a>(
 pub(crate) fn is_secret(view: &RequestView) -> bool {
     view.awaited
         .iter()
-        .any(|it| matches!(it, Awaited::Secrecy(_)))
+        .any(|awaited| matches!(awaited, Awaited::Secrecy(_)))
 }
 
 /// Returns whether the vault says that notice to the request's subjects is settled.

@@ -104,7 +104,9 @@ impl Table {
         for rule in self.rules {
             let (method, path) = rule.action.split_once(' ').unwrap_or_default();
             let methods = document["paths"].get_mut(path);
-            if let Some(operation) = methods.and_then(|it| it.get_mut(method.to_lowercase())) {
+            if let Some(operation) =
+                methods.and_then(|methods| methods.get_mut(method.to_lowercase()))
+            {
                 let roles: Vec<&str> = rule.roles.iter().map(|role| role.as_str()).collect();
                 operation["description"] = format!("Roles: {}.", roles.join(", ")).into();
                 operation["x-roles"] = roles.into();

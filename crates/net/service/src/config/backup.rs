@@ -146,7 +146,7 @@ impl BucketSection {
             !text.is_empty()
                 && text
                     .chars()
-                    .all(|it| it.is_ascii_alphanumeric() || marks.contains(it))
+                    .all(|character| character.is_ascii_alphanumeric() || marks.contains(character))
         };
 
         let host = self

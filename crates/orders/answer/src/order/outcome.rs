@@ -504,7 +504,10 @@ impl TargetInOrder<'_> {
         if !records.is_empty() {
             return Outcome::Disclosed {
                 part: number,
-                accounts: records.iter().map(|it| it.account.clone()).collect(),
+                accounts: records
+                    .iter()
+                    .map(|record| record.account.clone())
+                    .collect(),
                 records: records.len(),
                 is_doubtful: self.target.kind == Some(Category::Ip)
                     && !is_exact_match(enclosure, name),

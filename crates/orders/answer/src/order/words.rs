@@ -48,7 +48,10 @@ pub fn refusal_reasons(grounds: &Grounds, code: RefusalCode, language: Language)
         grounds.recourse(code, language).to_owned(),
         grounds.legal_basis(code, language),
     ];
-    paragraphs.into_iter().filter(|it| !it.is_empty()).collect()
+    paragraphs
+        .into_iter()
+        .filter(|paragraph| !paragraph.is_empty())
+        .collect()
 }
 
 /// Returns the paragraphs about a request that was recalled after its records had been released.

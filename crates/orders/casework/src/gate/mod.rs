@@ -161,8 +161,10 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
         facts.check_denial(view)?;
 
         coverage.name_found_targets(view, draft.order, |target, subjects| {
-            let mut searches = facts.searches.iter();
-            searches.any(|search| search.leads_to(target, subjects))
+            facts
+                .searches
+                .iter()
+                .any(|search| search.leads_to(target, subjects))
         });
         if view.case.is_some() && coverage.targets.is_empty() && coverage.has_other_targets {
             // The request asks about nobody whom this text names.

@@ -132,7 +132,11 @@ pub(crate) async fn sign_in(
         .find(&token, now)
         .and_then(|session| console.restore_unsent(&headers, &session));
     let cookies = [cookie].into_iter().chain(forgotten);
-    Ok((AppendHeaders(cookies.map(|it| (SET_COOKIE, it))), next).into_response())
+    Ok((
+        AppendHeaders(cookies.map(|cookie| (SET_COOKIE, cookie))),
+        next,
+    )
+        .into_response())
 }
 
 /// `POST /sign-out`: ends the session.

@@ -322,7 +322,8 @@ async fn look(
 
 /// Enters each request of a plan, in one piece.
 async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) -> Response {
-    let is_served = |it: &PlannedRequest| office().jurisdictions.contains(&it.jurisdiction);
+    let is_served =
+        |request: &PlannedRequest| office().jurisdictions.contains(&request.jurisdiction);
     if !plan.requests.iter().all(is_served) {
         return Problem::input("jurisdiction", "not_served", "no key").into_response();
     }

@@ -80,7 +80,7 @@ async fn register(
     let words = asked.q.unwrap_or_default();
     let mut matches = all
         .iter()
-        .filter(|it| it.title.as_deref().unwrap_or_default().contains(&words));
+        .filter(|card| card.title.as_deref().unwrap_or_default().contains(&words));
     let limit = asked
         .limit
         .expect("the console never asks for the whole register");
@@ -91,8 +91,10 @@ async fn register(
     cards.more = matches.next().is_some();
     let named = all
         .iter()
-        .find(|it| Some(&it.authority) == asked.authority.as_ref());
-    let unlisted = named.filter(|it| !cards.authorities.contains(it)).cloned();
+        .find(|card| Some(&card.authority) == asked.authority.as_ref());
+    let unlisted = named
+        .filter(|card| !cards.authorities.contains(card))
+        .cloned();
     cards.authorities.extend(unlisted);
     Json(cards)
 }

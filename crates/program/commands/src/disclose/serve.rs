@@ -674,7 +674,7 @@ async fn answer_order(
         let place = places
             .iter()
             .copied()
-            .filter(|it| *it == jurisdiction)
+            .filter(|place| *place == jurisdiction)
             .collect();
         let view = state.check(&place, request).await?;
         let object = format!("{jurisdiction}/{request}");

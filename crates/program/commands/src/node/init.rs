@@ -127,7 +127,10 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         kind: *kind,
         name: name.clone(),
         region: options.region.clone(),
-        address: options.address.as_deref().map(|it| with_port(it, *kind)),
+        address: options
+            .address
+            .as_deref()
+            .map(|address| with_port(address, *kind)),
         approver: options.approver.clone(),
         caseworker: options.caseworker,
         authorities: options.authorities.clone(),

@@ -59,7 +59,10 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
 
     // A key that already waits for its certificate is kept, because its request may be under way.
     let accepted = joined.accepted()?;
-    let certified = [Some(card), accepted.own.member(name).map(|it| &it.card)];
+    let certified = [
+        Some(card),
+        accepted.own.member(name).map(|member| &member.card),
+    ];
     let is_certified = |key: &str| {
         certified
             .iter()

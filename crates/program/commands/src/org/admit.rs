@@ -338,11 +338,11 @@ fn serve(
         regions,
         replicas: options
             .replicas
-            .or(known.map(|it| it.replicas))
+            .or(known.map(|known| known.replicas))
             .unwrap_or(3),
         partitions: options
             .partitions
-            .or(known.map(|it| it.partitions))
+            .or(known.map(|known| known.partitions))
             .unwrap_or(1),
         policy: text,
     };

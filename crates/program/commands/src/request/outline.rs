@@ -80,7 +80,7 @@ pub(super) async fn run(
     }
 
     let mut keys = BTreeMap::new();
-    for jurisdiction in views.iter().map(|it| it.request.jurisdiction) {
+    for jurisdiction in views.iter().map(|view| view.request.jurisdiction) {
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
 

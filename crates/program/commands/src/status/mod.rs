@@ -458,8 +458,11 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             .as_ref()
             .filter(|_| document.faults.is_empty())
         {
-            let rows = system.jurisdictions.iter();
-            let served: Vec<_> = rows.map(|row| row.health.jurisdiction).collect();
+            let served: Vec<_> = system
+                .jurisdictions
+                .iter()
+                .map(|row| row.health.jurisdiction)
+                .collect();
             document
                 .problems
                 .extend(numbers::problems(caller, &served).await);

@@ -188,7 +188,7 @@ fn uncertified_reviewers<'a>(
         certificate
             .body()
             .members()
-            .any(|(_, it)| it.reviewers.contains(key))
+            .any(|(_, member)| member.reviewers.contains(key))
     };
     Role::ALL
         .into_iter()

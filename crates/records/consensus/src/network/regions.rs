@@ -272,7 +272,7 @@ impl Host {
 
         let is_read = read_lock(&regions.groups)
             .get(&group.id)
-            .is_some_and(|it| it.read_at == applied);
+            .is_some_and(|known| known.read_at == applied);
         if !is_read
             && machine.serves()
             && let Ok(stored) = machine.state_machine().regions(&machine.view())

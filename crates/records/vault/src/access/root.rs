@@ -166,7 +166,8 @@ impl Vault {
                 status.root = query::root(store)?;
             }
 
-            status.kept_because = query::deletion_obstacle(store, now)?.map(|it| it.to_string());
+            status.kept_because =
+                query::deletion_obstacle(store, now)?.map(|obstacle| obstacle.to_string());
             Ok(status)
         })
         .await

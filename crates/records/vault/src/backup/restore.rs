@@ -612,7 +612,9 @@ fn check_stayed_frozen(
         "it was not frozen when its snapshot was taken"
     } else if !header.linearizable {
         "no quorum confirmed that its snapshot was up to date"
-    } else if header.partition == 0 && cosigned.is_none_or(|it| it.size != header.leaves) {
+    } else if header.partition == 0
+        && cosigned.is_none_or(|checkpoint| checkpoint.size != header.leaves)
+    {
         "no checkpoint shows that its audit log ends with the snapshot"
     } else {
         return Ok(());

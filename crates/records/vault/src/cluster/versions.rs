@@ -160,7 +160,7 @@ impl Versions {
         known
             .nodes
             .iter()
-            .any(|it| it.id == node && it.newest > Some(self.newest))
+            .any(|member| member.id == node && member.newest > Some(self.newest))
     }
 
     /// Returns a vault's name, as last read from the directory.

@@ -429,7 +429,11 @@ impl Inspection {
         }
 
         let seen = self.group_files.iter().map(|seen| seen.group);
-        let groups: BTreeSet<GroupId> = unopened.iter().map(|it| it.0).chain(seen).collect();
+        let groups: BTreeSet<GroupId> = unopened
+            .iter()
+            .map(|(group, _)| *group)
+            .chain(seen)
+            .collect();
         let open = |group: GroupId| {
             let name = format!("groups/{group}/records.redb");
             // A store that cannot be opened was already reported when it was inspected.

@@ -467,7 +467,11 @@ fn objection(
 
             // A member that has missed the change of regions would refuse a leader from the new
             // one.
-            let staying = &view.groups.iter().find(|it| it.id == report.group)?.voters;
+            let staying = &view
+                .groups
+                .iter()
+                .find(|group| group.id == report.group)?
+                .voters;
             let absent = report.members.iter().find(|member| {
                 member.node != report.leader
                     && staying.contains(&member.node)

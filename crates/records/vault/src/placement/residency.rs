@@ -337,8 +337,11 @@ impl Vault {
             answers.retain(Option::is_some);
         }
 
-        let count = |answer: &Option<Residency>| answers.iter().filter(|it| *it == answer).count();
-        let agreed = answers.iter().find(|it| 2 * count(it) > nodes.len());
+        let count =
+            |answer: &Option<Residency>| answers.iter().filter(|other| *other == answer).count();
+        let agreed = answers
+            .iter()
+            .find(|answer| 2 * count(answer) > nodes.len());
         agreed.cloned().ok_or(Refusal::Unavailable)
     }
 

@@ -167,8 +167,11 @@ pub(crate) async fn reinstate(
 /// approvers know whether a revocation counts.
 pub(crate) fn has_ending(detail: &RequestDetail) -> bool {
     let endings = [Fact::Withdrawn, Fact::Annulled, Fact::Objected].map(Fact::word);
-    let mut statements = detail.case.iter().flat_map(|case| &case.statements);
-    statements.any(|said| endings.contains(&said.what.as_str()))
+    detail
+        .case
+        .iter()
+        .flat_map(|case| &case.statements)
+        .any(|said| endings.contains(&said.what.as_str()))
 }
 
 /// Offers a statement for a signature on the case's page: that the request's order was typed

@@ -35,7 +35,7 @@ pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<
             let mut names: Vec<&str> = root
                 .signers
                 .with(right)
-                .map(|it| it.name.as_str())
+                .map(|signer| signer.name.as_str())
                 .collect();
             names.dedup();
 

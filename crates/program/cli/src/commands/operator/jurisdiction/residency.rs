@@ -93,7 +93,7 @@ impl Admin<'_> {
             if row.rules != rules {
                 waiting.push(
                     row.waiting
-                        .filter(|it| it.rules == rules && it.is_confirmed),
+                        .filter(|change| change.rules == rules && change.is_confirmed),
                 );
             }
         }
