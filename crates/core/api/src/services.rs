@@ -177,8 +177,7 @@ pub struct ConnectedService {
     pub role: PeerRole,
     /// The name in the service's TLS certificate.
     pub name: Name,
-    /// The service's latest report. Earlier releases, and programs that use the client library,
-    /// send none.
+    /// The service's latest report. Programs that use the client library send none.
     pub report: Option<ServiceReport>,
 }
 

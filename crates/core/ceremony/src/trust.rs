@@ -55,7 +55,7 @@ const OWN_KEYS: [&str; 9] = [
 ];
 
 /// The setting with which 1.7.0 added the policies of the other states that a jurisdiction answers.
-/// They are now always listed.
+/// Stored settings may still have it. The policies are always listed.
 const FOREIGN_POLICIES: &str = "foreign_policies";
 
 /// Returns the text of the trust file. Its paths are those of an unpacked bundle.

@@ -68,7 +68,7 @@ worded_enum! {
         Degraded => "degraded",
         /// It is a successor that does not have the older keys yet. This is only a warning.
         AwaitsKeys => "awaits-keys",
-        /// It is of an earlier release, or has not checked its keys yet.
+        /// It has not reported a check of its keys yet.
         Unknown => "unknown",
         /// Nothing is wrong with it.
         Ready => "ready",

@@ -20,7 +20,7 @@ pub struct Observation {
     pub desks: Vec<Name>,
     /// The voters of the home group that the leader has tried to reach, and the leader itself.
     pub vaults: Vec<Name>,
-    /// The key periods whose records must still open. A leader of an earlier release lists none.
+    /// The key periods whose records must still open.
     pub periods: Vec<StoredPeriod>,
     /// The services that are connected.
     pub sightings: Vec<Sighting>,
@@ -118,7 +118,7 @@ impl StoredPeriod {
 pub struct Sighting {
     /// The service, with its latest report.
     pub service: ConnectedService,
-    /// How far its clock is ahead of the leader's, or `None` if it is of an earlier release.
+    /// How far its clock is ahead of the leader's, or `None` if that is not known.
     pub clock_offset_ms: Option<i64>,
     /// The check that an approver sent with that report. Its signature is not verified yet.
     pub key_check: Option<KeyCheck>,

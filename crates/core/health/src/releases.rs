@@ -108,7 +108,7 @@ impl Attendance<'_> {
                 .filter(move |period| period.certificate == certificate)
         };
 
-        // A leader of an earlier release lists no periods, so any certificate may have records.
+        // If the leader lists no periods, any certificate may have records.
         let with_records: Vec<&Staffing> = survey
             .staffing
             .iter()

@@ -1,7 +1,7 @@
 //! Lists every reason why a rule may not pass, as an enum, so that the reasons can be translated
 //! for users.
 //!
-//! The texts are part of the findings that an approver signs, and earlier releases send them too.
+//! The texts are part of the findings that an approver signs, so stored findings contain them.
 //! Never change a text. Add a new reason instead.
 
 use crate::vocabulary::words;

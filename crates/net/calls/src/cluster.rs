@@ -567,8 +567,8 @@ impl Cluster {
             AskError::Call(CallError::TooLarge { .. }) => {
                 return Attempt::Failed(CallFailure::Malformed(procedure));
             }
-            // A vault that is too old for the operation answers this way even if it is no longer
-            // the leader, so look up the leader again.
+            // During a rolling upgrade, a vault that lacks the operation answers this way even if
+            // it is not the leader, so look up the leader again.
             AskError::Call(CallError::NotServed) => {
                 self.forget_leader(shard);
                 calls::unknown_code(procedure)

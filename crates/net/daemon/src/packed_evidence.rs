@@ -96,7 +96,7 @@ mod tests {
 
     use super::*;
 
-    /// Vaults and approvers of earlier releases encode and decode the page itself.
+    /// Packing must not change the page's encoding, which is part of the protocol.
     #[test]
     fn a_packed_page_has_the_bytes_of_the_page() {
         let sid = SessionId([1; 32]);

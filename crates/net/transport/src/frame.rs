@@ -20,8 +20,7 @@
 //! ```
 //! The client's hello gives the range of protocol versions that it supports. `protocol` is the
 //! newest and `oldest` the oldest, where 0 means that it supports only `protocol`. The server
-//! answers with the newest version that both support, which the connection then uses. Releases that
-//! predate ranges send `oldest` 0 and version 1, so they agree on version 1 with current releases.
+//! answers with the newest version that both support, which the connection then uses.
 //!
 //! The client assigns ids from 1 upward, and never reuses one on a connection. A frame longer than
 //! [`FRAME_BYTES`] closes the connection before its payload is read.
@@ -422,8 +421,7 @@ mod tests {
         }
     }
 
-    /// Releases that predate version ranges send version 1, and 0 in the field that now holds
-    /// `oldest`.
+    /// A hello with 0 in `oldest` supports only the version in `protocol`.
     #[test]
     fn hello_without_a_range_means_version_one() {
         let bytes = [&[0, 0, 0, 18, 1][..], &[0; 14], &[0, 1, 0]].concat();

@@ -303,7 +303,7 @@ impl TlsIdentity {
     }
 
     /// Returns a client configuration for exchanging revocation lists. It also offers the framed
-    /// protocol, so that the handshake with a vault of an earlier release succeeds.
+    /// protocol, so that the handshake succeeds with a server that exchanges no lists.
     pub(crate) fn client_config_lists_for(&self, expected: &ExpectedPeer) -> Arc<ClientConfig> {
         let loaded = self.current.load();
         let mut base = loaded.client.clone();

@@ -1,5 +1,5 @@
-//! The words with which a package's field `account` says that the account is unknown. Packages of
-//! earlier releases have only these words, and released programs look for them.
+//! The words with which a package's field `account` says that the account is unknown. Packages that
+//! earlier releases stored have only these words, so they must not change.
 
 use crate::record::{AccountName, AnswerRecord};
 

@@ -1,6 +1,5 @@
 //! The times that the console works out from an order's form, and saves at the desk. They are
-//! stored among the typed fields, because desks of earlier releases reject notes with any other
-//! key.
+//! stored among the typed fields of the arrival's notes.
 
 use bailiwick_api::desk::{ArrivalNotes, TypedField};
 use bailiwick_types::Timestamp;

@@ -1,9 +1,8 @@
 //! Extends a request to the other letter case of each UUID that its order names.
 //!
-//! Each approver derives that spelling from the order itself. Approvers of earlier releases refuse
-//! it, and limits count it as a further subject, so it is left out if a lookup shows that it has no
-//! records at all. Those of another period count too, because the rights panel's refusal lasts only
-//! for the subjects that the request names.
+//! Each approver derives that spelling from the order itself. Limits count it as a further subject,
+//! so it is left out if a lookup shows that it has no records at all. Those of another period count
+//! too, because the rights panel's refusal lasts only for the subjects that the request names.
 
 use std::collections::BTreeSet;
 

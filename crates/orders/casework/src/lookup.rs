@@ -25,8 +25,7 @@ pub struct LookupReply {
     /// The jurisdiction, under the heading that applies to all accounts together.
     #[serde(flatten)]
     pub places: RecordPlaces,
-    /// The accounts that have records. It is absent if the lookup
-    /// failed, or if the desk runs release 1.0.0.
+    /// The accounts that have records. It is absent if the lookup failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with_records: Option<Vec<String>>,
     /// Those of them whose only record is a phone number that was replaced in another jurisdiction

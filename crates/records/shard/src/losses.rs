@@ -144,8 +144,8 @@ pub fn record(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreEr
     begin(store, from)
 }
 
-/// Applies the command that records a loss. Unlike a restore, a command must have the same effect
-/// on a replica that runs an earlier release.
+/// Applies the command that records a loss. Unlike a restore, a stored command must keep the effect
+/// of its command version when it is replayed.
 pub(crate) fn apply(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
     if has_feature(&*store, Feature::LossCancelsConsents)? {
         consents::cancel(store)?;

@@ -160,8 +160,8 @@ fn reviewer(
     })
 }
 
-/// Returns whether the shard knows the form of a decision. Earlier versions take one with a date
-/// for a decision about something else.
+/// Returns whether the shard knows the form of a decision. Earlier command versions take one with a
+/// date for a decision about something else.
 fn is_known_form(machine: &Machine<'_>, decision: &SignedHoldDecision) -> Result<bool, StoreError> {
     Ok(decision.statement.until == Timestamp(0) || machine.has(Feature::DatedUndoings)?)
 }

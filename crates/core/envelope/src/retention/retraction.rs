@@ -323,7 +323,7 @@ impl RetractionMarker {
 pub struct RetractedCount {
     /// The number of records, or an upper limit. Endings are not counted.
     pub records: u64,
-    /// Whether a vault of release 1.6.0 stopped counting at its limit.
+    /// Whether the number is unknown, or is a count that release 1.6.0 cut off and stored.
     pub has_more: bool,
 }
 

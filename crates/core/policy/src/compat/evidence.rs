@@ -1,6 +1,6 @@
 //! Writes and parses a [`Measurement`] as the evidence of a finding.
 //!
-//! The texts are part of the findings that an approver signs, and earlier releases send them too.
+//! The texts are part of the findings that an approver signs, so stored findings contain them.
 //! Never change a text. Add a new variant instead.
 
 use std::fmt;

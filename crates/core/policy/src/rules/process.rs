@@ -63,8 +63,8 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
 
-    // Only a person can tell an ended order that was typed again from one that replaces it. The
-    // panel is asked because a denial needs no reviewers unless it has come before the panel.
+    // Only a person can tell an ended order that was typed again from one that replaces it, so the
+    // panel is asked.
     if earlier.iter().any(|previous| previous.ending.is_some()) {
         return match context.facts.stage {
             _ if context.panel_cleared() => context.reviewed(Reason::EndingCleared, evidence),

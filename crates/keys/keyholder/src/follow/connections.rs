@@ -60,8 +60,8 @@ pub(crate) enum LinkError {
     /// The leader refused the call.
     #[error("refused: {0}")]
     Refused(Refusal),
-    /// The vault runs an earlier build, which does not know the operation or does not allow
-    /// approvers to use it.
+    /// The vault does not know the operation or does not allow approvers to use it. A vault of
+    /// 1.7.0 answers a newer operation this way during a rolling upgrade.
     #[error("the node runs an earlier build, which does not support this")]
     NotServed,
     /// The connection failed.

@@ -3,8 +3,8 @@
 //!
 //! The service listens on a second socket beside the console's. Every few seconds, the console
 //! connects, and writes a decimal number: the end of its certificate in seconds since 1970 if that
-//! is near, and otherwise nothing. A console is expected only once it has been heard, so one of an
-//! earlier release is never missed.
+//! is near, and otherwise nothing. A console is expected only once it has been heard, so a service
+//! without a console reports none as missing.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -108,7 +108,7 @@ fn heartbeat_socket(socket: &Path) -> PathBuf {
 /// the certificate should have been renewed by now.
 ///
 /// # Errors
-/// Fails if the service is down, or of an earlier release.
+/// Fails if the service is down.
 #[cfg(feature = "full")]
 pub async fn send_heartbeat(socket: &Path, certificate_end: Option<Timestamp>) -> io::Result<()> {
     use tokio::io::AsyncWriteExt;

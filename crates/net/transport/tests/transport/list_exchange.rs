@@ -189,7 +189,7 @@ async fn offer(rig: &Rig, tls: &Arc<TlsIdentity>, pem: &str) {
         .expect("the server ends the exchange");
 }
 
-/// A server without `tls.revocations` answers the handshake as one of an earlier release does.
+/// A server without `tls.revocations` does not offer the exchange of lists in its handshake.
 #[tokio::test]
 async fn a_server_that_exchanges_no_lists_is_not_disturbed() {
     let rig = Rig::new(ServerOptions::default()).await;

@@ -1,4 +1,4 @@
-//! The JSON form of an [`Outline`], which recipients of earlier releases read too.
+//! The JSON form of an [`Outline`], which recipients of 1.7.0 read too during a rolling upgrade.
 //!
 //! They refuse an unknown field anywhere but in the heading. A fact without which their letter is
 //! still true therefore goes there, and any other stays where they refuse it.

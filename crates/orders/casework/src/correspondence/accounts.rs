@@ -254,7 +254,7 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         let text = seal(&view, &known).unwrap();
 
-        // The older format is used, because recipients may still run an earlier release.
+        // The file names its format, and does not reveal the account.
         assert!(text.contains(FORMAT) && !text.contains("alice"));
         std::fs::write(file.path(), text).unwrap();
         assert_eq!(open(file.path(), view.id, &recipient()).unwrap(), known);

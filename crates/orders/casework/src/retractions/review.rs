@@ -35,8 +35,8 @@ pub struct Review {
 }
 
 impl Review {
-    /// Asks the vaults. If they are too old or do not answer, the result says what is not known,
-    /// because reviewers must still be able to refuse or undo the retraction.
+    /// Asks the vaults. If they refuse or do not answer, the result says what is not known, because
+    /// reviewers must still be able to refuse or undo the retraction.
     pub async fn read(cluster: &Cluster, state: &RetractionState, reader: Reader) -> Self {
         let is_reviewer = !matches!(reader, Reader::Other);
         let enquiry = match reader {

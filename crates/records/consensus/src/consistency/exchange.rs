@@ -154,7 +154,7 @@ impl Host {
     ) -> Vec<(GroupId, NodeId, ReplicaReport)> {
         let groups: Vec<GroupId> = asked.iter().map(|asked| asked.target.group).collect();
         let answer = self.ask_digests(node, &DigestCall::Report(asked)).await;
-        // A node that is unreachable, or runs an older release, contributes no reports.
+        // A node that is unreachable, or whose answer is malformed, contributes no reports.
         let reports: Option<Vec<Option<ReplicaReport>>> =
             answer.and_then(|answer| decode(&answer).ok());
         groups

@@ -11,7 +11,7 @@
 //! These alternatives were rejected:
 //!
 //! - Only the leader compares. The leader may itself be the wrong one.
-//! - The digest is a command in the log. Replicas of older releases would have to apply it.
+//! - The digest is a command in the log. Changing it would then need a new command version.
 //! - A disputed group keeps working. An acknowledged block could then be on only one disk.
 //! - Repair is automatic. The wrong side may hold records that no other replica has. Only a replica
 //!   that has found its own files damaged is repaired without an operator; see [`crate::repair`].

@@ -44,7 +44,7 @@ struct ViewRequest {
 /// A replica's in-memory state for consistency checks.
 pub(crate) struct Checks {
     /// The hash that the replica updates with each Raft log entry that it applies, or `None` if an
-    /// older release applied entries without updating it.
+    /// earlier release stored the data without an up-to-date hash.
     running: Mutex<Option<RunningDigest>>,
     agreement: Mutex<Agreement>,
     /// The number of times that a snapshot has replaced the replica's data.
@@ -148,7 +148,7 @@ impl Checks {
 
 impl GroupMachine {
     /// Returns the verdict by which the replica acts, and which it reports to others. A damaged
-    /// replica counts as differing, which earlier releases understand too.
+    /// replica counts as differing.
     pub(crate) fn standing(&self) -> Agreement {
         let agreement = self.checks().agreement();
         planted!(ServedDamage => return agreement);
@@ -264,7 +264,8 @@ impl GroupMachine {
     /// thread.
     pub(crate) fn begin_checks(&self, next: u64) -> io::Result<()> {
         let view = self.view();
-        // Snapshots from an older release include the sender's own rows, so remove those.
+        // A snapshot that an earlier release stored can include the sender's own rows, so remove
+        // those.
         let tables = view.tables().map_err(io::Error::other)?;
         if tables.contains(&OWN_TABLE) {
             self.store()

@@ -25,8 +25,8 @@
 //! digest            Running: the stretch under way
 //! digest.<index>    Sums: the stretch that ended with this entry, for the last KEPT of them
 //! ```
-//! An older release does not update these rows. If they are behind the last applied entry, the
-//! digest starts afresh.
+//! In data that an earlier release stored, these rows can be behind the last applied entry. The
+//! digest then starts afresh.
 
 use std::io;
 use std::ops::Bound;
@@ -456,8 +456,8 @@ mod tests {
         );
     }
 
-    /// Earlier releases add each row to the checksum at once, and their checksums must stay equal
-    /// to ours.
+    /// Checksums are stored and compared between replicas, so grouping the rows must not change
+    /// them.
     #[test]
     fn the_checksum_covers_all_writes_in_order_however_they_are_grouped() {
         let long: Vec<u8> = (0..2 * STAGED_BYTES).map(|at| (at % 251) as u8).collect();

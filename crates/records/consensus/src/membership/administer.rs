@@ -355,8 +355,8 @@ impl Host {
     }
 
     /// Returns the member id under which to add `node` as a learner. If the node does not report
-    /// one, its original id is assumed, which nodes of earlier releases always use. If that is
-    /// wrong, the node refuses messages for that id and is added again later.
+    /// one, its original id is assumed. If that is wrong, the node refuses messages for that id and
+    /// is added again later.
     async fn learner_id(&self, group: &HostedGroup, node: NodeId) -> MemberId {
         self.ask_member_id(group, node)
             .await

@@ -68,17 +68,17 @@ pub(crate) struct Target {
     pub(crate) kind: GroupKind,
 }
 
-/// The group and member that a message is for. A member whose id is its node number is encoded as
-/// in earlier releases, which know no other ids. Their messages therefore never reach a node that
-/// has rejoined under a new id.
+/// The group and member that a message is for. A member whose id is its node number is encoded
+/// without the id. A message for that member therefore never reaches a node that has rejoined under
+/// a new id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Addressee {
     group: GroupId,
     member: AddressedMember,
 }
 
-/// The group's kind and, for a rejoined node, its member id. Earlier releases decode the first two
-/// variants as a [`GroupKind`].
+/// The group's kind and, for a rejoined node, its member id. The first two variants have the same
+/// encoding as a [`GroupKind`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum AddressedMember {
     Directory,
@@ -261,7 +261,8 @@ impl From<AppendAnswer> for AppendResult<Types> {
     }
 }
 
-/// A request for a vote or a pre-vote. Earlier releases cannot decode openraft's own type.
+/// A request for a vote or a pre-vote. It replaces openraft's own type, because release 1.7.0
+/// reads this form during a rolling upgrade.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Candidacy {
     vote: Vote,
@@ -303,7 +304,7 @@ pub(crate) struct SnapshotHead {
 }
 
 /// The form in which a snapshot is sent. It follows the [`SnapshotHead`], except for `Rows`, which
-/// is all that earlier releases know.
+/// is the default.
 ///
 /// ```text
 /// Rows    sender:   a snapshot file with all rows
@@ -466,8 +467,8 @@ mod tests {
         assert!(!overrides(false, 2));
     }
 
-    /// Earlier releases address messages with only a `Target`. That encoding must still reach every
-    /// member whose id is its node number.
+    /// A message that is addressed with only a `Target` must reach every member whose id is its
+    /// node number.
     #[test]
     fn a_member_that_is_its_nodes_number_is_addressed_by_the_group_alone() {
         let node = NodeId(2);

@@ -81,7 +81,7 @@ impl Handover<'_> {
                     is_final = false;
                 }
                 Ok(_) => {}
-                // A node refuses if it has not started the group yet, or runs an earlier release.
+                // A node refuses if it has not started the group yet.
                 Err(LinkError::Call(CallError::Refused { code, .. })) => {
                     is_final &= code != refusal::NO_SUCH_GROUP || !self.holders.contains(voter);
                 }

@@ -55,8 +55,7 @@ use crate::storage::log_store::write_durably;
 /// A member id that no node has. A vote for it uses up the replica's vote in a term.
 pub(crate) const NO_MEMBER: u64 = u64::MAX;
 
-/// The payload of `Procedure::RaftMember` that asks for a [`Position`]. Earlier releases refuse it
-/// as malformed.
+/// The payload of `Procedure::RaftMember` that asks for a [`Position`].
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Question {
     pub(crate) target: Target,
@@ -674,7 +673,7 @@ impl Inquirer {
 
         let presence = match asked.await {
             Ok(reply) => decode(&reply).ok(),
-            // The node does not count this one as a member, or runs an earlier release.
+            // The node does not count this one as a member.
             Err(LinkError::Call(CallError::Refused { .. } | CallError::NotServed)) => None,
             Err(_) => return None,
         };

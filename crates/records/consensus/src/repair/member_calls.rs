@@ -1,6 +1,5 @@
 //! The calls by which the members of a group tell each other about losses and lack of space, and
-//! check each other's history. They travel as [`DigestCall::Member`], which earlier releases refuse
-//! as malformed.
+//! check each other's history. They travel as [`DigestCall::Member`].
 
 use std::io;
 use std::sync::Arc;

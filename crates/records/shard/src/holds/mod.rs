@@ -232,7 +232,7 @@ pub(crate) fn store_new_hold(
 /// Returns whether the scope has any records that a new hold could preserve. Records that only
 /// another hold's capsules can still open do not count, because they are kept by extending that
 /// hold. The result is always true in a partitioned jurisdiction, whose home group cannot tell, and
-/// where the shard must behave like earlier builds, which do not check.
+/// under the earlier command versions, which do not check.
 ///
 /// # Security
 /// It is also true for an authority, which would otherwise learn from its hold's fate whether there

@@ -161,8 +161,8 @@ pub(crate) fn install(
         succession::check_certificate(machine, &certificate.body, &absent)?;
     }
 
-    // The home group has already checked the limit. Earlier builds check it here too, and have
-    // no rows about a period's end.
+    // The home group has already checked the limit. It is checked here too while there are no rows
+    // about a period's end, so that stored commands replay with the same result.
     if machine.store.last(ERASURES)?.is_none() {
         certificates::check_live(machine, &certificate.body.periods)?;
     }

@@ -3,8 +3,8 @@
 //! destroyed.
 //!
 //! This data has its own row beside the period's. Only a statement about capsules, or the
-//! continuation of a log under a new origin, creates the row. Without the row, every
-//! replica behaves like the builds that predate capsules.
+//! continuation of a log under a new origin, creates the row. Without the row, commands that were
+//! stored before capsules existed replay with the same result.
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};

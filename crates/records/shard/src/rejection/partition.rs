@@ -45,7 +45,7 @@ reasons! {
              request again"
         )]
         Spent { partition: u16 } => PartitionSpent,
-        /// Vaults of earlier releases cannot search several partitions.
+        /// The command version in force cannot search several partitions.
         #[error(
             "a jurisdiction with several partitions cannot be searched until all vaults are upgraded"
         )]

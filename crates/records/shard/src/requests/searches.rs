@@ -437,7 +437,7 @@ pub(crate) fn records_of_tokens(
     let rd = request.id();
     let mut reader = RecordReader::new(store, shard);
 
-    // Voters of release 1.1.0 confirm a result only if it has the first match of each minute.
+    // Under command versions without this feature, a result has the first match of each minute.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
 
     // The matches, grouped by the searched number or address, by the subject found, and by their

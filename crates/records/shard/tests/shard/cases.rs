@@ -697,7 +697,7 @@ fn a_late_withdrawal_is_logged_alike_with_and_without_records() {
         (denied, empty, State::NoData, State::NoData),
         (disclosed, with_records, State::Disclosed, State::Recalled),
     ] {
-        // Replicas of 1.6.0 reject the statement, so all must until they are upgraded.
+        // The command version of 1.6.0 rejects the statement, and so must a replay of its log.
         world.adopt_version(version_before(Feature::LateWithdrawals));
         illegal(world.say(id, "intake-2", Stated::Withdrawn), before);
         world.adopt();

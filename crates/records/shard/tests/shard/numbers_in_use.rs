@@ -211,7 +211,7 @@ fn without_the_delay_a_replaced_number_is_selected_and_deleted_at_once() {
     assert_eq!(left_on(&mut world, 0), 1);
 }
 
-/// Replicas of the previous release do not delay the second record, and must not be contradicted.
+/// Earlier command versions do not delay the second record, and a replay must not either.
 #[test]
 fn a_record_waits_for_an_earlier_one_of_its_minute_only_once_events_have_an_order() {
     let before = version_before(Feature::OrderedEvents);

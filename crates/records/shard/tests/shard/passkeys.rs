@@ -105,7 +105,7 @@ fn a_passkey_decides_for_its_slot() {
     assert_eq!(world.view(id).state, RequestState::Approved);
 }
 
-/// Earlier builds reject this spelling, so replicas accept it only after they have all switched.
+/// Earlier command versions reject this spelling, and must still do so in a replay.
 #[test]
 fn a_newer_passkey_counts_once_the_shard_has_adopted_it() {
     let (mut world, id) = in_review();

@@ -186,7 +186,7 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
 
     world.open("edge-1", 1);
 
-    // A replica of an earlier release would reject the certificate, so all do until the upgrade.
+    // Earlier command versions reject the certificate, and must still do so in a replay.
     let install = || CommandBody::InstallCertificate {
         certificate: Box::new(certificate.clone()),
     };

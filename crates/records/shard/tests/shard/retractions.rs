@@ -458,7 +458,7 @@ fn an_undated_first_signature_lapses_at_the_upgrade() {
     let retraction = retract(&mut world, START);
     act(&mut world, &retraction, Undo, &[Role::Workflow]);
 
-    // A replica of the earlier release rejects a date, so this one must too.
+    // The earlier command version rejects a date, so a replay must too.
     let dated = deciding(signed_at(&retraction, Undo, Role::LegalReview, world.now));
     let rejected = rejection(&mut world, "member", dated.clone());
     assert_eq!(rejected, RetractionRejection::Signature);

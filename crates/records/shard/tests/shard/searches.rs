@@ -824,7 +824,7 @@ fn login_with_details(world: &mut World, person: u8) -> SealedRecord {
     login
 }
 
-/// Replicas of earlier builds cannot read details, and must agree with this one.
+/// Earlier command versions do not read details, and must give the same result in a replay.
 #[test]
 fn details_are_stored_only_once_the_shard_has_adopted_them() {
     let mut world = World::ready();

@@ -742,7 +742,7 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
     }
 }
 
-/// An edge of release 1.1.0 sends these, also after the vaults have been upgraded.
+/// Stored logs have these from edges of release 1.1.0, also under later command versions.
 #[test]
 fn an_end_from_another_jurisdiction_outlasts_the_theft_of_another_service() {
     for (kind, is_upgraded) in [

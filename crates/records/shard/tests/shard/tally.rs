@@ -362,7 +362,7 @@ fn only_a_request_that_the_authority_must_correct_counts_as_returned() {
     assert_eq!(times_counted(&world, Event::ReturnedIncomplete), 1);
 }
 
-/// Replicas of an earlier release must count the same events.
+/// A replay under an earlier command version must count the same events.
 #[test]
 fn delays_are_counted_as_before_until_every_vault_is_upgraded() {
     let mut world = counting_at(version_before(Feature::DeadlinesFromArrival));

@@ -88,7 +88,7 @@ fn a_hold_that_waits_at_the_upgrade_keeps_records_from_then_on() {
         waiting_hold(&mut world, number);
     }
 
-    // A replica of the earlier release deletes these records, so this one must too.
+    // The earlier command version deletes these records, so a replay must too.
     delete(&mut world, 1);
     assert_eq!(purge(&mut world), 6);
 

@@ -64,7 +64,7 @@ impl Vault {
     }
 
     /// Reads the leader's applied state, and returns the result once a second voter has the same.
-    /// It needs no second voter if the group has none, or if those that answer are too old.
+    /// It needs a second voter unless the group has none.
     ///
     /// # Errors
     /// [`Refusal::Unavailable`] if no voter confirms the result.

@@ -247,7 +247,6 @@ impl LaneState {
     }
 
     /// Asks the leader whether the group lacks space, because it refuses only as overloaded.
-    /// Earlier edges would take any other refusal as final.
     pub(super) async fn lack_of_space(&self) -> Option<String> {
         let shard = self.shard;
         let asked = self.cluster.send(shard, calls::READ_REFUSING_GROUPS, &());

@@ -67,7 +67,7 @@ fn path(id: Digest) -> String {
     format!("/v1/arrivals/{id}/assignment")
 }
 
-/// Reads who is in charge of an arrival's case. Returns `None` if the desk runs an earlier release.
+/// Reads who is in charge of an arrival's case. Returns `None` if the desk finds none.
 pub(super) async fn read(visit: &Visit, id: Digest) -> Result<Option<Assignment>, PageError> {
     match visit.get(&path(id)).await {
         Err(PageError::NotFound) => Ok(None),

@@ -59,7 +59,7 @@ impl SearchResults {
     }
 
     /// Returns the value by which a form chooses a person for the target of `search`. It names the
-    /// target only if it must, because a desk of an earlier release does not understand that.
+    /// target only if the choice would otherwise be ambiguous.
     fn value_of(&self, search: &MatchedBy, found: &PersonFound) -> String {
         let others = self
             .searched

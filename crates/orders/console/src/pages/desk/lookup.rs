@@ -175,7 +175,7 @@ impl Lookup {
                 holdings.unknown.insert(*jurisdiction, String::new());
                 continue;
             }
-            // An earlier release of the desk says only whether any of the accounts has records.
+            // A reply without a list of accounts says only whether any of the accounts has records.
             let has_records = |index: &usize| match &reply.with_records {
                 Some(names) => names.contains(&accounts[*index]),
                 None => !reply.places.found.is_empty(),
@@ -188,7 +188,7 @@ impl Lookup {
 
     fn account_line(&self, language: Language, account: &str) -> String {
         let found = self.jurisdictions_with_records(account);
-        // An earlier release of the desk says only whether any of the accounts has records.
+        // A reply without a list of accounts says only whether any of the accounts has records.
         let unchecked: Vec<Jurisdiction> = self
             .replies
             .iter()

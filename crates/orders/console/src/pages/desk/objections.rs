@@ -56,7 +56,7 @@ pub(super) async fn read(
 
     let path = format!("{}/objections", visit.upstream_path(request_ref));
     let list: PanelFile = match visit.get(&path).await {
-        // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
+        // The desk does not find the request, or the visitor sits on another jurisdiction's panel.
         Err(PageError::NotFound) => return Ok(ForPanel::default()),
         Err(PageError::Refused { status, .. }) if status == StatusCode::FORBIDDEN => {
             return Ok(ForPanel::default());

@@ -35,7 +35,7 @@ impl ExaminedSessions {
     ) -> Result<Self, StoreError> {
         let mut numbers = BTreeMap::new();
 
-        // Without this feature, voters of release 1.4.0 must get the same spans.
+        // Command versions without this feature must give the same spans as in release 1.4.0.
         if has_feature(store, Feature::SearchTrustsTokens)? {
             let id = search.id();
             let end = selection_key(&id, u32::MAX).to_vec();

@@ -142,8 +142,8 @@ fn row_count(store: &dyn ReadStore, period: u32) -> Result<u64, StoreError> {
 }
 
 fn change_row_count(machine: &mut Machine<'_>, period: u32, by: i64) -> Result<(), StoreError> {
-    // Write nothing if the count is unchanged, to match replicas of earlier builds, which have no
-    // such table.
+    // Write nothing if the count is unchanged, so that replaying the commands of builds without
+    // this table gives the same rows.
     if by == 0 {
         return Ok(());
     }

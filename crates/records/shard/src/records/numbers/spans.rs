@@ -247,7 +247,7 @@ fn stated_spans(
         }
     }
 
-    // Without this feature, voters of release 1.1.0 must get the same spans.
+    // Command versions without this feature must give the same spans as in release 1.1.0.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
     let is_search = matches!(span_use, SpanUse::Search(_));
     if is_search && is_upgraded {

@@ -88,7 +88,7 @@ pub(super) async fn conversation(visit: &Visit, id: Digest) -> Result<Conversati
 }
 
 impl Messages {
-    /// Reads the messages of the case `id`. A desk of an earlier release describes none.
+    /// Reads the messages of the case `id`. There are none if the desk does not find the case.
     pub(in crate::pages::desk) async fn read(visit: &Visit, id: Digest) -> Result<Self, PageError> {
         let conversation = match conversation(visit, id).await {
             Err(PageError::NotFound) => return Ok(Self::default()),

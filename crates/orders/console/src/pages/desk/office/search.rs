@@ -75,7 +75,7 @@ pub(in crate::pages::desk) async fn run(
 
     let path = format!("/v1/arrivals/{}/searches", kept.arrival);
     match visit.post(&path, &note).await {
-        // A desk of an earlier release keeps no results.
+        // The draft keeps the results even if the desk does not find the arrival.
         Ok(Nothing {}) | Err(PageError::NotFound) => {}
         Err(page_error) => return Err(page_error),
     }
