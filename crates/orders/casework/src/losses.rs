@@ -16,6 +16,7 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Category, Jurisdiction, RequestState, ShardId, SubjectPseudonym, Timestamp};
 use futures::future::{join_all, try_join_all};
+use tokio::time::timeout;
 
 /// How long a caller that can go on without the losses waits for them.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(5);
@@ -122,10 +123,34 @@ impl Inquiry {
         Ok(self.select(&losses, bailiwick_client::now()))
     }
 
+    /// Returns the losses of other jurisdictions than the request's. An order may have no request
+    /// there only because of them. A jurisdiction that does not answer in time adds none.
+    pub(crate) async fn losses_abroad(
+        &self,
+        cluster: &Cluster,
+        jurisdictions: &[Jurisdiction],
+    ) -> Vec<Period> {
+        // Another jurisdiction has other pseudonyms.
+        let inquiry = Self {
+            subjects: None,
+            ..self.clone()
+        };
+        let reads: Vec<_> = jurisdictions
+            .iter()
+            .map(|jurisdiction| timeout(READ_TIMEOUT, inquiry.losses(cluster, *jurisdiction)))
+            .collect();
+        join_all(reads)
+            .await
+            .into_iter()
+            .filter_map(|reply| reply.ok()?.ok())
+            .flatten()
+            .collect()
+    }
+
     /// Returns whether a jurisdiction has a loss that can affect the result, or does not say in
     /// time that it has none.
     pub async fn is_doubtful(&self, cluster: &Cluster, jurisdiction: Jurisdiction) -> bool {
-        let losses = tokio::time::timeout(READ_TIMEOUT, self.losses(cluster, jurisdiction)).await;
+        let losses = timeout(READ_TIMEOUT, self.losses(cluster, jurisdiction)).await;
         !matches!(losses, Ok(Ok(losses)) if losses.is_empty())
     }
 

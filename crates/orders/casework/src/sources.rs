@@ -16,13 +16,14 @@ use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::number_or_address;
 use bailiwick_types::{Jurisdiction, RequestId};
+use futures::future::join;
 
 use crate::correspondence::OrderSaid;
 use crate::correspondence::accounts::subjects;
 use crate::correspondence::coverage::{Coverage, pseudonyms};
 use crate::declared_thefts::may_lack_records;
 use crate::gate::{Facts, Notes};
-use crate::losses;
+use crate::losses::{self, Inquiry};
 use crate::profile::Profile;
 use crate::reading::wait_for_reading;
 use crate::retractions::{AnswerFacts, Retractions};
@@ -97,7 +98,15 @@ impl Sources<'_> {
             let mut retractions = Retractions::read(self.cluster, own).await?;
             let mut others = Vec::from_iter(self.accepting(view));
             others.retain(|jurisdiction| *jurisdiction != own && !silent.contains(jurisdiction));
-            if !retractions.add_others(self.cluster, &others).await {
+
+            let inquiry = Inquiry::of_part(view, self.order);
+            let (is_checked, lost) = join(
+                Box::pin(retractions.add_others(self.cluster, &others)),
+                Box::pin(inquiry.losses_abroad(self.cluster, &others)),
+            )
+            .await;
+            facts.losses_abroad.insert(view.id, lost);
+            if !is_checked {
                 facts.with_unchecked_retractions.push(view.id);
             }
             if retractions.outdated_at(view, answer).is_some() {

@@ -125,15 +125,9 @@ impl Coverage {
         let mut coverage = Self::within_order(view, order, key);
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
 
-        let request = &view.request;
         if has_result(view) {
-            let ordered_from = order
-                .scope
-                .as_ref()
-                .map(|scope| address_span(scope).0.start());
-            coverage.losses = Inquiry::of_request(request, view.logged_at)
-                .with_targets(&order.targets, ordered_from)
-                .losses(cluster, request.jurisdiction)
+            coverage.losses = Inquiry::of_part(view, order)
+                .losses(cluster, view.request.jurisdiction)
                 .await?;
         }
 
@@ -377,6 +371,15 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
 }
 
 impl Inquiry {
+    /// Describes what a request's result says about its order.
+    pub(crate) fn of_part(view: &RequestView, order: &OrderSaid) -> Self {
+        let scope = order.scope.as_ref();
+        Self::of_request(&view.request, view.logged_at).with_targets(
+            &order.targets,
+            scope.map(|scope| address_span(scope).0.start()),
+        )
+    }
+
     /// Describes a statement about an order that no request has answered.
     pub fn of_order(order: &OrderSaid) -> Self {
         let scope = order.scope.as_ref();

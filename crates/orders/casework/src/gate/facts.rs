@@ -5,8 +5,9 @@
 //! some. Until the lead's request is cleared, the authority therefore hears only about the lead,
 //! and about the jurisdictions whose committees have released a part.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Outline, Part, Status};
 use bailiwick_client::related::was_answered;
 use bailiwick_envelope::case::RequestView;
@@ -46,6 +47,9 @@ pub struct Facts {
     pub with_late_undoing: Vec<RequestId>,
     /// Those of `requests` for which another jurisdiction has not listed its retractions in time.
     pub with_unchecked_retractions: Vec<RequestId>,
+    /// For each of `requests` that has a result, the losses of the other jurisdictions that accept
+    /// the order.
+    pub losses_abroad: BTreeMap<RequestId, Vec<Period>>,
     /// Those of `requests` whose result a desk knows to have been sent.
     pub sent: Vec<RequestId>,
     /// The lead of the order's accounts, unless it names none.
@@ -437,9 +441,16 @@ impl Facts {
                 has_result && !part.is_unmentioned && requests.contains(&part.request)
             })
         };
+        let losses_abroad: Vec<Period> = self
+            .losses_abroad
+            .iter()
+            .filter(|(request, _)| states_result(&[**request]))
+            .flat_map(|(_, losses)| losses.iter().copied())
+            .collect();
         outline.has_retractions = states_result(&self.with_retractions);
         outline.has_late_undoing = states_result(&self.with_late_undoing);
         outline.has_unchecked_retractions = states_result(&self.with_unchecked_retractions);
+        outline.losses.extend(losses_abroad);
 
         let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
         let entered = outline.parts.len();

@@ -160,6 +160,8 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
         let view = draft.view.ok_or(Obstacle::NotEntered)?;
         facts.check_denial(view)?;
 
+        let abroad = facts.losses_abroad.get(&view.id);
+        coverage.losses.extend(abroad.into_iter().flatten());
         coverage.name_found_targets(view, draft.order, |target, subjects| {
             facts
                 .searches

@@ -11,6 +11,7 @@ mod wording;
 use std::collections::BTreeSet;
 
 use bailiwick_answer::Reply;
+use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Matches, Outcome, outcomes};
 use bailiwick_answer::pdf::text_of;
 use bailiwick_envelope::approval::{Decision, DecisionSignature, RefusalCode};
@@ -277,6 +278,28 @@ fn a_denial_has_a_reservation_if_a_jurisdiction_has_not_listed_its_retractions()
         assert_eq!(letter.contains("One of our systems did not"), is_due);
         let outline = outline_of(&facts, Language::English);
         assert_eq!(outline.has_unchecked_retractions, is_due);
+    }
+}
+
+#[test]
+fn a_denial_has_a_reservation_if_another_jurisdiction_may_have_lost_records() {
+    let loss = Period {
+        from: Timestamp(0),
+        to: Timestamp(60_000_000),
+    };
+    for (state, losses, is_due) in [
+        (NoData, vec![], false),
+        (NoData, vec![loss], true),
+        (Refused, vec![loss], false),
+    ] {
+        let views = [part("DE", state)];
+        let mut facts = facts(&views);
+        facts.losses_abroad.insert(views[0].id, losses);
+
+        let letter = letter_about(&facts, &views[0]).unwrap();
+        assert_eq!(letter.contains("we may have lost"), is_due, "{letter}");
+        let outline = outline_of(&facts, Language::English);
+        assert_eq!(outline.losses == [loss], is_due, "{state:?}");
     }
 }
 
