@@ -40,7 +40,8 @@ pub struct MailNote {
 }
 
 impl MailNote {
-    /// Stores the note for an open request that this service has entered.
+    /// Stores the note for a request that this service has entered. If the request has ended, the
+    /// vaults keep the case number, and refuse the rest.
     ///
     /// # Errors
     /// Returns [`CallFailure`] if the vaults refuse the note or do not answer.
@@ -106,13 +107,20 @@ impl MailNote {
         request: RequestId,
     ) -> Option<Self> {
         let shard = ShardId::home(jurisdiction);
-        let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
-        let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
-        match tokio::time::timeout(READ_TIMEOUT, reading).await {
-            Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
-            Ok(Ok(None)) => Some(Self::default()),
-            _ => None,
+        let read_part = |part| async move {
+            let message = ReadFilePart::new(ReadOrder { shard, request }, 0, part);
+            let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
+            tokio::time::timeout(READ_TIMEOUT, reading).await.ok()?.ok()
+        };
+
+        if let Some(json) = read_part(NOTE_PART).await? {
+            return serde_json::from_slice(&json).ok();
         }
+        let number = read_part(CASE_NUMBER_PART).await?;
+        Some(Self {
+            case_number: number.and_then(|bytes| bytes.first_chunk().copied()),
+            ..Self::default()
+        })
     }
 
     /// Returns whether there is nothing to tell.

@@ -133,13 +133,8 @@ impl Desk {
         Ok(true)
     }
 
-    /// Sends a note, unless the request is no longer open. A refusal is final, because it comes
-    /// from vaults that are too old for notes, or from a request that has just ended.
+    /// Sends a note. A refusal is final, because it means that the request has ended.
     async fn send_mail_note(&self, key: RequestKey, note: MailNote) -> Result<(), CallFailure> {
-        let view = find_request(&self.cluster, key.0, key.1).await?;
-        if !view.is_some_and(|view| view.state.is_open()) {
-            return Ok(());
-        }
         match note.send(&self.cluster, key.0, key.1).await {
             Err(CallFailure::Refused(_)) => Ok(()),
             outcome => outcome,

@@ -13,7 +13,8 @@ use bailiwick_types::{Name, RequestId};
 use super::triage::illegal_event;
 use crate::administration::enrolment::{Kind, find};
 use crate::cases::order_files::{PARTS_MARK, part_key};
-use crate::cases::request_rows::{self, has_entered};
+use crate::cases::request_rows::{self, has_entered, request_until};
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
@@ -58,7 +59,8 @@ pub fn case_number_part(
 }
 
 /// Stores a part of a file for an open request, if the caller entered that request. A part that is
-/// sent again replaces the earlier one, because a restarted service encrypts the file afresh.
+/// sent again replaces the earlier one, because a restarted service encrypts the file afresh. An
+/// ended request takes only its case number, until the deletion of its files draws near.
 pub(crate) fn store_part(
     machine: &mut Machine<'_>,
     id: RequestId,
@@ -75,7 +77,11 @@ pub(crate) fn store_part(
     }
 
     let state = row.state_at(machine.stamp);
-    if !state.is_open() {
+    // A rule can refuse a request before its desk has sent the number.
+    let is_late_number = (part.number, part.part) == (0, CASE_NUMBER_PART)
+        && machine.stamp < request_until(&row)
+        && machine.has(Feature::LateCaseNumbers)?;
+    if !state.is_open() && !is_late_number {
         return Err(illegal_event(state, "keep a file").into());
     }
 

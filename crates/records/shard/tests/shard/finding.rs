@@ -54,6 +54,30 @@ fn deliver(world: &mut World, request: RequestId) {
 }
 
 #[test]
+fn an_ended_request_takes_its_case_number_but_no_file() {
+    let mut world = filled();
+    let request = entered(&mut world, 1, "412 Js 3345/26");
+    deliver(&mut world, request);
+
+    let file = SealedFile {
+        number: 0,
+        sealed: vec![0x0a, 0x2b, 0x3c, 0x4d].into(),
+    };
+    let is_kept = |world: &mut World, index| {
+        let mut part = FilePart::of(&file).next().unwrap();
+        part.part = index;
+        world.by("intake-1", CommandBody::KeepFilePart { request, part }) == Outcome::Accepted
+    };
+    assert!(!is_kept(&mut world, 0));
+    assert!(is_kept(&mut world, CASE_NUMBER_PART));
+    assert_eq!(ids(&world, &words("0a2b3c4d")), [request]);
+
+    // Nothing would delete a number that came after the request's files had gone.
+    world.now = world.now.plus(DAY * 100);
+    assert!(!is_kept(&mut world, CASE_NUMBER_PART));
+}
+
+#[test]
 fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
     let mut world = filled();
     let german = entered(&mut world, 1, "412 Js 3345/26");
