@@ -38,6 +38,7 @@ pub(super) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         holds::extended_and_released(cluster).boxed_local(),
         holds::an_id_like_a_number(cluster).boxed_local(),
         decisions::an_objection(cluster).boxed_local(),
+        decisions::a_refusal_stops_further_parts(cluster).boxed_local(),
         decisions::an_approval_is_taken_back(cluster).boxed_local(),
         decisions::a_withdrawal_in_the_same_file(cluster).boxed_local(),
         decisions::a_denied_emergency(cluster).boxed_local(),

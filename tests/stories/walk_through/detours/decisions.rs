@@ -54,6 +54,32 @@ pub(super) async fn an_objection(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// After the panel has refused an order's lead, its French part is not entered.
+pub(super) async fn a_refusal_stops_further_parts(cluster: &Running) -> anyhow::Result<()> {
+    store_logins(cluster, "reporter", "FR").await?;
+    let order = order_for_logins("2026/409", &["reporter"])?;
+    let case = signed(cluster, "2026/409", &order).await?;
+    enter(&case, "--jurisdiction DE").await?;
+    case.reaches("DE", RequestState::InReview).await?;
+
+    let object = "2026/409 --code press_or_expression --yes";
+    case.types("anna", &format!("review escalate {object}"))
+        .await?;
+    for member in ["gina", "hugo"] {
+        case.types(member, &format!("panel refuse {object}"))
+            .await?;
+    }
+    case.reaches("DE", RequestState::Refused).await?;
+
+    let in_france = format!("order enter order-signed.json {ENTERING} --jurisdiction FR");
+    let said = case.fails(INTAKE, &in_france).await?;
+    ensure!(
+        said.contains("refused this order's request in DE"),
+        "{said}"
+    );
+    Ok(())
+}
+
 /// A reviewer who has approved by mistake is told to take that back. It then no longer counts.
 pub(super) async fn an_approval_is_taken_back(cluster: &Running) -> anyhow::Result<()> {
     let case = entered(cluster, "2026/402", "taken-back").await?;

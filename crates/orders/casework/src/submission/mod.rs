@@ -75,6 +75,9 @@ pub struct Options<'a> {
     pub files: &'a [Vec<u8>],
     /// When the order arrived, if that was recorded.
     pub received_at: Option<Timestamp>,
+    /// The jurisdictions in which the caller knows the order to have a part. A further part waits
+    /// until they have said whether their panel has refused it, unless it is an emergency.
+    pub entered_in: &'a [Jurisdiction],
     /// The handling of an order that was entered before.
     pub duplicates: Duplicates,
     /// The lookups that reject ambiguous subjects. A caller leaves them out if it
@@ -251,8 +254,7 @@ pub fn submit<'a>(
 
         if !was_entered_before && let Some(ticket) = &entered.ticket {
             let places = keys.keys().copied().collect();
-            refused_parts::check(cluster, &entered.request, ticket, options.policies, places)
-                .await?;
+            refused_parts::check(cluster, &entered.request, ticket, &options, places).await?;
         }
 
         if let Some(check) = &options.namesake_check {

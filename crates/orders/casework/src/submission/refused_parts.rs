@@ -4,52 +4,56 @@
 //! The order's lead is always entered, because it must not learn of other parts. So is a request that
 //! rule R25 takes back to the panel that refused, because that is how the panel can relent.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bailiwick_client::Cluster;
 use bailiwick_client::intake::read_request;
+use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::DisclosureRequest;
-use bailiwick_envelope::ticket::OrderTicket;
-use bailiwick_policy::Policy;
+use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_policy::lead::Leads;
 use bailiwick_types::{Jurisdiction, RequestState};
-use futures::future::{BoxFuture, join_all};
+use futures::future::{BoxFuture, try_join_all};
 use tokio::time::timeout;
 
-use super::SubmissionError;
+use super::{Options, SubmissionError};
 use crate::same_case::{is_refused_by_panel, requests_of_case, shares_subject};
 
-/// How long an entry waits for a jurisdiction. One that is down must not stop all the others.
+/// How long an entry waits for a jurisdiction that is not known to have a part of its order. One
+/// that is down must not stop all the others, or any emergency.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// Checks that no rights panel in `jurisdictions` stands against entering `request`.
+/// Checks that no rights panel stands against entering `request`. It asks `jurisdictions`, and
+/// those that are known to have a part of the order.
 pub(super) fn check<'a>(
     cluster: &'a Cluster,
     request: &'a DisclosureRequest,
     ticket: &'a OrderTicket,
-    policies: &'a [&'a Policy],
-    jurisdictions: Vec<Jurisdiction>,
+    options: &'a Options<'a>,
+    mut jurisdictions: BTreeSet<Jurisdiction>,
 ) -> BoxFuture<'a, Result<(), SubmissionError>> {
     Box::pin(async move {
-        let here = request.jurisdiction;
         let topology = cluster.describe().await.map_err(SubmissionError::Lookup)?;
-        let leads = Leads::new(policies.iter().copied(), topology.jurisdictions());
-        if leads.of_request(request, Some(ticket)) == Some(here) {
+        let leads = Leads::new(options.policies.iter().copied(), topology.jurisdictions());
+        if leads.of_request(request, Some(ticket)) == Some(request.jurisdiction) {
             return Ok(());
         }
 
-        let looks: Vec<_> = jurisdictions
-            .iter()
-            .map(|place| timeout(PATIENCE, read_parts(cluster, *place, request)))
-            .collect();
-        let parts: Vec<RequestView> = join_all(looks)
-            .await
-            .into_iter()
-            .flat_map(|parts| parts.ok().flatten().unwrap_or_default())
-            .collect();
+        let is_urgent = ticket.priority == TicketPriority::Emergency;
+        let look = |place: Jurisdiction| async move {
+            let reading = read_parts(cluster, place, request);
+            if !is_urgent && options.entered_in.contains(&place) {
+                return reading.await;
+            }
+            let reply = timeout(PATIENCE, reading).await;
+            Ok(reply.ok().and_then(Result::ok).unwrap_or_default())
+        };
 
-        match opposed_by(request, ticket, &parts) {
+        jurisdictions.extend(options.entered_in);
+        let looks: Vec<_> = jurisdictions.into_iter().map(look).collect();
+        let parts = try_join_all(looks).await.map_err(SubmissionError::Lookup)?;
+        match opposed_by(request, ticket, &parts.concat()) {
             Some(place) => Err(SubmissionError::PanelRefused(place)),
             None => Ok(()),
         }
@@ -61,21 +65,19 @@ async fn read_parts(
     cluster: &Cluster,
     jurisdiction: Jurisdiction,
     request: &DisclosureRequest,
-) -> Option<Vec<RequestView>> {
-    let list = requests_of_case(cluster, jurisdiction, request)
-        .await
-        .ok()?;
+) -> Result<Vec<RequestView>, CallFailure> {
+    let list = requests_of_case(cluster, jurisdiction, request).await?;
     let mut parts = Vec::new();
     if list
         .requests
         .iter()
-        .any(|it| it.state == RequestState::Refused)
+        .any(|summary| summary.state == RequestState::Refused)
     {
         for summary in list.requests {
-            parts.push(read_request(cluster, jurisdiction, summary.id).await.ok()?);
+            parts.push(read_request(cluster, jurisdiction, summary.id).await?);
         }
     }
-    Some(parts)
+    Ok(parts)
 }
 
 /// Returns a jurisdiction whose panel has refused a part of the order with this ticket, and has not
@@ -86,8 +88,9 @@ fn opposed_by(
     parts: &[RequestView],
 ) -> Option<Jurisdiction> {
     let is_of_order = |view: &&RequestView| {
-        let mut cases = view.case.iter();
-        cases.any(|case| case.ticket.order == ticket.order)
+        view.case
+            .as_ref()
+            .is_some_and(|case| case.ticket.order == ticket.order)
     };
     let has_relented = |refused: &RequestView| {
         parts.iter().filter(is_of_order).any(|later| {
@@ -106,10 +109,10 @@ fn opposed_by(
         .filter(|view| is_refused_by_panel(view) && !has_relented(view))
         .map(|view| &view.request)
         .collect();
-    if refused.iter().any(|it| shares_subject(it, request)) {
+    if refused.iter().any(|part| shares_subject(part, request)) {
         return None;
     }
-    refused.first().map(|it| it.jurisdiction)
+    refused.first().map(|part| part.jurisdiction)
 }
 
 #[cfg(test)]
@@ -118,7 +121,6 @@ mod tests {
     use bailiwick_envelope::assessment::CaseTerms;
     use bailiwick_envelope::case::{Awaited, CaseView};
     use bailiwick_envelope::panel::PanelDecision;
-    use bailiwick_envelope::ticket::TicketPriority;
     use bailiwick_envelope::{IdentityKey, SigningKey};
     use bailiwick_testkit::parties::name;
     use bailiwick_testkit::requests::{in_review, request};

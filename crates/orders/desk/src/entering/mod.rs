@@ -419,6 +419,11 @@ impl Desk {
             own.request.generation = own.request.generation.max(version);
         }
 
+        let entered_in: Vec<_> = case
+            .into_iter()
+            .flat_map(Case::current_entries)
+            .map(|part| part.jurisdiction)
+            .collect();
         let options = Options {
             trust: &self.trust,
             pseudonyms: &self.custody(parameters.jurisdiction)?.pseudonyms,
@@ -427,6 +432,7 @@ impl Desk {
             policies: &policies,
             files: &files,
             received_at: arrived_at,
+            entered_in: &entered_in,
             duplicates: Duplicates::from_again(is_again),
             namesake_check: Some(NamesakeCheck {
                 keys: self.pseudonym_keys(),

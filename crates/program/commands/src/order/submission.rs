@@ -69,6 +69,7 @@ pub(crate) async fn submit_request(
         policies: &known,
         files: &files,
         received_at: None,
+        entered_in: &[],
         duplicates,
         namesake_check,
     };
