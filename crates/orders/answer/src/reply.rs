@@ -122,7 +122,10 @@ pub fn voted_codes(view: &RequestView) -> BTreeSet<RefusalCode> {
 
 /// Iterates over the decisions of a request's reviewers and of its rights panel.
 fn decisions(view: &RequestView) -> impl Iterator<Item = Decision> {
-    let reviews = view.decisions.iter().map(|it| it.statement.decision);
+    let reviews = view
+        .decisions
+        .iter()
+        .map(|review| review.statement.decision);
     let votes = view.case.iter().flat_map(|case| &case.panel);
     reviews.chain(votes.map(|vote| vote.decision))
 }

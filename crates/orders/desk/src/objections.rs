@@ -48,19 +48,23 @@ async fn read_referral(desk: &Desk, view: &RequestView) -> Result<Referral, Prob
     let parsed = desk
         .inbox
         .of_request(request.jurisdiction, view.id)
-        .and_then(|(_, _, entry)| {
+        .and_then(|(_, case, entry)| {
             let findings = IntakeFindings::parse(entry.findings.as_deref()?).ok()?;
-            Some((Order::parse(&entry.order).ok()?, findings))
+            let withdrawn_at = case.withdrawals().last().map(|last| last.change.at);
+            Some((Order::parse(&entry.order).ok()?, findings, withdrawn_at))
         });
     let policies: Vec<&Policy> = [request.jurisdiction, request.forum]
         .iter()
         .filter_map(|place| Some(&desk.policies.get(place)?.policy))
         .collect();
-    let entered = parsed.as_ref().map(|(order, findings)| EnteredOrder {
-        order,
-        findings,
-        policies: &policies,
-    });
+    let entered = parsed
+        .as_ref()
+        .map(|(order, findings, withdrawn_at)| EnteredOrder {
+            order,
+            findings,
+            policies: &policies,
+            withdrawn_at: *withdrawn_at,
+        });
 
     let signers = desk
         .trust

@@ -21,6 +21,7 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::panel::reasons_in_order;
 use bailiwick_policy::{IntakeFindings, Order, Policy, Reason, RuleId, is_same_reference};
+use bailiwick_types::Timestamp;
 use futures::future::BoxFuture;
 
 use super::history::{self, Signers, is_dispute};
@@ -35,6 +36,9 @@ pub struct EnteredOrder<'a> {
     pub findings: &'a IntakeFindings,
     /// The policies of the custody jurisdiction and of the authority's state.
     pub policies: &'a [&'a Policy],
+    /// When a clerk last recorded a withdrawal in the order's case. The withdrawn order may have no
+    /// request from which the vaults could tell.
+    pub withdrawn_at: Option<Timestamp>,
 }
 
 /// Reads why a request is before the rights panel.
@@ -111,11 +115,16 @@ pub fn explain(
     if !refusals.is_empty() {
         found.insert(0, Reason::PanelRefusedBefore);
     }
-    if others.iter().any(|other| has_ended(view, order, other)) {
+    let follows_withdrawal =
+        entered.is_some_and(|entered| Some(entered.order.issued_at) <= entered.withdrawn_at);
+    if follows_withdrawal || others.iter().any(|other| has_ended(view, order, other)) {
         found.push(Reason::OtherOrderEnded);
     }
 
-    let mut reasons: Vec<String> = found.iter().map(|it| it.as_str().to_owned()).collect();
+    let mut reasons: Vec<String> = found
+        .iter()
+        .map(|reason| reason.as_str().to_owned())
+        .collect();
     let cited: BTreeSet<RuleId> = view
         .case
         .iter()
@@ -194,8 +203,9 @@ fn reasons_of_rule(
 fn panel_refusal(view: &RequestView) -> Option<EarlierRefusal> {
     let case = view.case.as_ref()?;
     let against = || {
-        let votes = case.panel.iter();
-        votes.filter(|vote| vote.decision != Decision::Approve)
+        case.panel
+            .iter()
+            .filter(|vote| vote.decision != Decision::Approve)
     };
     let at = against().map(|vote| vote.at).max()?;
     let codes: BTreeSet<&str> = against().map(|vote| vote.decision.as_str()).collect();

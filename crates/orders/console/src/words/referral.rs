@@ -23,7 +23,7 @@ pub fn referral_sentences(
     for words in &referral.reasons {
         match Reason::from_word(words) {
             Some(Reason::PanelRefusedBefore) if !referral.refusals.is_empty() => {
-                let describe = |it| describe_refusal(language, it, &title);
+                let describe = |refusal| describe_refusal(language, refusal, &title);
                 sentences.extend(referral.refusals.iter().map(describe));
             }
             Some(Reason::SubjectMayBeProtected) if !referral.protected.is_empty() => {

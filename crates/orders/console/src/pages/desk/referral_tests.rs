@@ -93,6 +93,7 @@ fn at_desk(view: &RequestView, order: &str, findings: &str, others: &[RequestVie
         order: &Order::parse(order).expect("an order"),
         findings: &IntakeFindings::parse(findings).expect("findings"),
         policies: &[&Policy::parse(POLICY).expect("a policy")],
+        withdrawn_at: None,
     };
     explain(view, Some(entered), others, &[])
 }
@@ -180,6 +181,24 @@ async fn the_first_rule_does_not_hide_the_other_reasons() {
         "An order in the same case was withdrawn",
     ]) {
         assert!(reason.contains(text), "{text}: {reason}");
+    }
+}
+
+#[tokio::test]
+async fn the_panel_learns_of_a_withdrawn_order_that_was_never_entered() {
+    let order = ORDER.replace(r#""code": "fraud""#, r#""code": "defamation""#);
+    let order = Order::parse(&order).expect("an order");
+    let before_issue = Timestamp(order.issued_at.0 - 1);
+    for (withdrawn_at, is_reason) in [(order.issued_at, true), (before_issue, false)] {
+        let entered = EnteredOrder {
+            order: &order,
+            findings: &IntakeFindings::parse(NOBODY).expect("findings"),
+            policies: &[&Policy::parse(POLICY).expect("a policy")],
+            withdrawn_at: Some(withdrawn_at),
+        };
+        let referral = explain(&escalated(1, 12), Some(entered), &[], &[]);
+        let read = reasons(referral).await.concat();
+        assert_eq!(read.contains("was withdrawn"), is_reason, "{read}");
     }
 }
 
