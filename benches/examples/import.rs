@@ -37,7 +37,7 @@ const MAX_TIME_RATIO: f64 = 11.0;
 /// The goal for the importer's peak memory, in megabytes.
 const MEGABYTES: u64 = 64;
 /// The timeout for all imports together.
-const PATIENCE: Duration = Duration::from_secs(20 * 60);
+const PATIENCE: Duration = Duration::from_mins(20);
 /// How long to wait for a new cluster to adopt the newest command version that all its vaults
 /// support.
 const SETTLE: Duration = Duration::from_secs(20);
@@ -49,7 +49,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// The number of accounts over which the rows are spread.
 const ACCOUNTS: u32 = 200_000;
 /// The time span over which the rows are spread.
-const TIME_SPAN: Duration = Duration::from_secs(3 * 7 * 24 * 3600);
+const TIME_SPAN: Duration = Duration::from_hours(21 * 24);
 
 fn main() -> ExitCode {
     measured_with(ROUNDS, measure)

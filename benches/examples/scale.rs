@@ -53,7 +53,7 @@ const BLOCKS: usize = 2;
 /// In a trickle, each group gets this many records, with this pause before each.
 const TRICKLE: (usize, Duration) = (20, Duration::from_secs(4));
 /// The timeout for creating the jurisdictions.
-const PATIENCE: Duration = Duration::from_secs(600);
+const PATIENCE: Duration = Duration::from_mins(10);
 
 fn main() -> ExitCode {
     if let Some(exit_code) = serve_if_asked() {

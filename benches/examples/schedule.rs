@@ -22,7 +22,7 @@ use bailiwick_tests::schedule::next_month;
 /// The number of jurisdictions for which the goal is stated.
 const JURISDICTIONS: usize = 50;
 /// The goal for the whole run on two cores.
-const GOAL: Duration = Duration::from_secs(60);
+const GOAL: Duration = Duration::from_mins(1);
 
 fn main() -> ExitCode {
     measured_with(JURISDICTIONS, measure)

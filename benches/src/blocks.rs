@@ -85,7 +85,7 @@ impl Blocks {
 
     /// Indexes all records in `store` as if their key period had ended, and returns the time taken.
     pub fn index(&mut self, store: &RecordStore) -> Duration {
-        let later = NOW.plus(Duration::from_secs(2 * 86_400));
+        let later = NOW.plus(Duration::from_hours(48));
         let started_at = Instant::now();
         loop {
             self.next += 1;

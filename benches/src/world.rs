@@ -32,7 +32,7 @@ use rand::rngs::StdRng;
 pub const NOW: Timestamp = Timestamp(1_800_000_000_000_000);
 /// The name of the only edge.
 pub const EDGE: &str = "edge-1";
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// The id of the request for which records are opened.
 const REQUEST: RequestId = RequestId([9; 32]);
 
@@ -78,7 +78,7 @@ fn certificate_plan(
     threshold: Threshold,
     members: &BTreeMap<(Role, Slot), MemberKeys>,
 ) -> CertificatePlan {
-    let begin = NOW.minus(Duration::from_secs(3600));
+    let begin = NOW.minus(Duration::from_hours(1));
     let period = Period {
         not_before: begin,
         not_after: begin.plus(DAY),
@@ -249,7 +249,7 @@ impl World {
             edge: name(EDGE),
             edge_key: &self.edge_key,
             now: NOW,
-            lifetime: Duration::from_secs(600),
+            lifetime: Duration::from_mins(10),
             max_block: bailiwick_types::limits::SESSION_BLOCKS,
         };
         open_session(&mut self.rng, parameters).expect("the parameters are possible")

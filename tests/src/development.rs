@@ -12,7 +12,7 @@ use tempfile::TempDir;
 use crate::{Group, KEEP, ending, eventually, free_ports};
 
 /// The timeout for the cluster's fourteen processes to generate keys and elect leaders.
-const START: Duration = Duration::from_secs(300);
+const START: Duration = Duration::from_mins(5);
 
 /// A development cluster in a temporary folder. Dropping it stops the cluster and removes the
 /// folder.

@@ -78,7 +78,7 @@ const SPAN: u16 = 70;
 pub const NOTHING: Duration = Duration::from_millis(600);
 /// The timeout for something that must happen. It outlasts an election and the services' own
 /// ten-second timers.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Converts a command's three-line `Failure` into a test error.
 pub fn failed(failure: Failure) -> anyhow::Error {

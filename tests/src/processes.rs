@@ -14,7 +14,7 @@ use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 /// test, and must be far above the time of a browser test on a slow machine.
 const SECONDS: &str = "5400";
 /// The timeout for a process to stop after SIGSTOP. A thread may first have to finish a disk sync.
-const STOP_TIMEOUT: Duration = Duration::from_secs(60);
+const STOP_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A program and all its child processes. They are killed on drop, however the test ends.
 pub struct Group(Child);

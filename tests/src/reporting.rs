@@ -13,7 +13,7 @@ use bailiwick_types::{Jurisdiction, Quarter};
 use crate::{Running, failed};
 
 /// The time that a story may need from its start to its report.
-const TIME_TO_REPORT: Duration = Duration::from_secs(10 * 60);
+const TIME_TO_REPORT: Duration = Duration::from_mins(10);
 
 /// Waits until this story may run a cluster, and then for the next quarter if that is near. The
 /// story's cases and its report then fall into the same quarter and year.

@@ -47,7 +47,7 @@ const BINARY: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 /// The environment variable for the campaign's duration. Without it, each kind of fault occurs
 /// once, for at most [`SHORT`] in total.
 const SECONDS: &str = "BAILIWICK_CAMPAIGN_SECONDS";
-const SHORT: Duration = Duration::from_secs(60);
+const SHORT: Duration = Duration::from_mins(1);
 /// The environment variable for the seed, which repeats an earlier campaign's faults.
 const SEED: &str = "BAILIWICK_CAMPAIGN_SEED";
 /// The environment variable that selects faults: only kinds whose name contains one of its
@@ -60,7 +60,7 @@ const ROUND_TRIP: &str = "BAILIWICK_CAMPAIGN_ROUND_TRIP_MS";
 /// jurisdiction on the same vaults.
 const SERVICES: u64 = 2;
 /// The time after a fault's repair within which records must be accepted again.
-const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
+const RECOVERY_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The campaign's settings.
 struct Plan {

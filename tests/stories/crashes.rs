@@ -128,20 +128,20 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
         cluster.stage.start_one(victim).map_err(failed)?;
 
         // The import may give up while the cluster or edge is down. It is resumed below.
-        import.end(Duration::from_secs(60)).await?;
+        import.end(Duration::from_mins(1)).await?;
     }
 
     let at_rest = count_records(cluster).await?;
     ensure!(at_rest >= midst, "{victim}: acknowledged records are gone");
     let again = || async {
         let done = Import::start(binary(), cluster, &file)?
-            .end(Duration::from_secs(60))
+            .end(Duration::from_mins(1))
             .await?;
         Ok(done.then_some(()))
     };
 
     let log = file.with_extension("log");
-    eventually("the import's good end", Duration::from_secs(60), again)
+    eventually("the import's good end", Duration::from_mins(1), again)
         .await
         .with_context(|| std::fs::read_to_string(log).unwrap_or_default())?;
 

@@ -56,7 +56,7 @@ fn client(cluster: &Running, who: &str) -> anyhow::Result<HttpsClient> {
 /// Returns an authority's order about the subject whose records these tests store.
 fn order() -> Value {
     let now = bailiwick_client::now();
-    let day = Duration::from_secs(86_400);
+    let day = Duration::from_hours(24);
     let asked = window();
     let until = now.plus(day).to_string();
     json!({
@@ -333,7 +333,7 @@ async fn entered_where_the_records_are(cluster: &Running) -> anyhow::Result<()> 
 /// Checks that a gag applies even if the order matches no records. The approvers still read the
 /// order, and the user cannot be notified before the gag ends.
 async fn a_secret_without_records(cluster: &Running) -> anyhow::Result<()> {
-    let until = bailiwick_client::now().plus(Duration::from_secs(86_400));
+    let until = bailiwick_client::now().plus(Duration::from_hours(24));
     let mut order = order();
     order["reference"] = json!("case 2026/0816");
     order["gag_until"] = json!(until.to_string());

@@ -161,7 +161,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
 
     let confirmed = done(cluster, SECOND_OPERATOR, &confirm)?;
     let takes_effect = Timestamp::parse_rfc3339(&text(&confirmed, "takes effect")?)?;
-    let day = Duration::from_secs(23 * 3600);
+    let day = Duration::from_hours(23);
     ensure!(
         takes_effect > bailiwick_client::now().plus(day),
         "{confirmed}"
@@ -202,7 +202,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
 /// Checks that a hold becomes active only once two people have agreed. Its subject has a record
 /// that is past the minimum retention, but not yet due.
 async fn a_hold_stands_with_its_quorum(cluster: &Running, held: &str) -> anyhow::Result<()> {
-    let month = bailiwick_client::now().minus(Duration::from_secs(40 * 86_400));
+    let month = bailiwick_client::now().minus(Duration::from_hours(40 * 24));
     let month = Timestamp::from_seconds(month.seconds()).to_string();
     cluster.put(vec![record(held, 0xa0, &month).0]).await?;
 
@@ -298,7 +298,7 @@ async fn due_records_are_swept(
         .plus(Duration::from_secs(75))
         .minute()
         .start();
-    let old = due_at.minus(Duration::from_secs(365 * 86_400)).to_string();
+    let old = due_at.minus(Duration::from_hours(365 * 24)).to_string();
     let (gone, gone_id) = record(due, 0xa1, &old);
 
     let (kept_back, held_id) = record(held, 0xa2, &old);

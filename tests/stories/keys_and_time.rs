@@ -46,7 +46,7 @@ use inflow::Inflow;
 
 /// The timeout for background work on a busy machine: the leader's periodic checks, and a few steps
 /// by the approvers.
-const ENDS: Duration = Duration::from_secs(120);
+const ENDS: Duration = Duration::from_mins(2);
 /// The approver whose disk is restored from a backup.
 const RESTORED: &str = "workflow-1";
 /// An approver of the other committee.
@@ -70,7 +70,7 @@ const A_DAY: Duration = Duration::from_secs(DAY);
 const EVENING: Duration = Duration::from_secs(40);
 /// How much of the current day must remain when a test starts, so that its setup happens on one
 /// day.
-const MIN_DAY_REMAINING: Duration = Duration::from_secs(5 * 60);
+const MIN_DAY_REMAINING: Duration = Duration::from_mins(5);
 
 /// Waits until this test may run a cluster, and then for midnight if that is near.
 async fn turn() {

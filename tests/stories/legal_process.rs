@@ -119,7 +119,7 @@ async fn narrowed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     let order = people.order(&fraud("narrowed", window))?;
     let wide = people.enter(&order, None).await?.id;
     people.clear(wide).await?;
-    let later = Moment(window.from.plus(Duration::from_secs(30 * 60)));
+    let later = Moment(window.from.plus(Duration::from_mins(30)));
     let narrow = people.enter(&order, Some(later)).await?.id;
     people.reaches(wide, RequestState::Recalled).await?;
     let waited = people.clear(narrow).await?;
@@ -156,7 +156,7 @@ async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
 /// Checks that the panel's refusal sends an ordinary order about the same account to the panel,
 /// although that order had already reached the reviewers.
 async fn refusal_lasts(people: &People<'_>, window: Window) -> anyhow::Result<()> {
-    let to = window.from.plus(Duration::from_secs(30 * 60));
+    let to = window.from.plus(Duration::from_mins(30));
     let order = people.order(&OrderParameters {
         offence: people.country.speech,
         ..fraud("political", Window { to, ..window })

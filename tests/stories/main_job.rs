@@ -364,7 +364,7 @@ async fn ticketed(cluster: &Running, account: &str) -> anyhow::Result<(RequestVi
 
     let copies = cluster.seal(&mut request, &[account.to_owned()]).await?;
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
-    request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
+    request.not_after = bailiwick_client::now().plus(Duration::from_hours(1));
 
     let ticket = OrderTicket {
         forum: request.forum,

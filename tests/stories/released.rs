@@ -26,7 +26,7 @@ use bailiwick_types::Timestamp;
 use serde_json::{Value, json};
 
 /// The timeout for the cluster's thirteen processes to start and elect leaders.
-const START: Duration = Duration::from_secs(120);
+const START: Duration = Duration::from_mins(2);
 /// The number of records in each jurisdiction of the first release's cluster.
 const RECORDS: u64 = 100;
 

@@ -157,7 +157,7 @@ async fn dead_feed(cluster: &Running) -> anyhow::Result<()> {
     for (record, expected, is_dead) in [(hidden, 422, true), (good, 200, false)] {
         let (status, answer) = ingest(cluster, &record.repeat(2000)).await?;
         ensure!(status == expected, "{answer}");
-        eventually("the edge's report", Duration::from_secs(60), || async {
+        eventually("the edge's report", Duration::from_mins(1), || async {
             let shown = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
             ensure!(
                 !shown["problems"].to_string().contains("are refused"),
@@ -218,7 +218,7 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
         ensure!(printed.starts_with(state), "{operator}: {shown}");
     }
 
-    eventually("the confirmation", Duration::from_secs(60), || async {
+    eventually("the confirmation", Duration::from_mins(1), || async {
         let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
         let leaves = done_as(cluster, BINARY, OPERATOR, &["log", "tail", "FR"]).await?;
         let logged = leaves.to_string().matches("accepts the endings").count();

@@ -27,9 +27,9 @@ const MINUTES: u32 = 1_000;
 /// The age of the newest record, in minutes.
 const AGO: u32 = 10;
 /// How much of the current day must remain at the start, so that all records are stored on one day.
-const MIN_DAY_REMAINING: Duration = Duration::from_secs(10 * 60);
+const MIN_DAY_REMAINING: Duration = Duration::from_mins(10);
 /// The timeout for each step.
-const PATIENCE: Duration = Duration::from_secs(30 * 60);
+const PATIENCE: Duration = Duration::from_mins(30);
 
 /// The cluster that stores the account, the program that runs people's commands against it, and the
 /// minute of the oldest record.

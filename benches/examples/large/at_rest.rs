@@ -16,9 +16,9 @@ use crate::run_timed_step;
 const VAULTS: [&str; 3] = ["vault-1", "vault-2", "vault-3"];
 /// The time in which the vaults learn of each other's progress and purge their logs.
 const SETTLING: Duration = Duration::from_secs(12);
-const COMPARE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+const COMPARE_TIMEOUT: Duration = Duration::from_hours(2);
 /// The promised time within which erased bytes are gone.
-const ERASURE_DEADLINE: Duration = Duration::from_secs(15 * 60);
+const ERASURE_DEADLINE: Duration = Duration::from_mins(15);
 /// How often to search the data folders.
 const SEARCH_PERIOD: Duration = Duration::from_secs(10);
 

@@ -23,7 +23,7 @@ use crate::{own_binary, run_timed_step};
 const FEWER: u64 = 5;
 /// The size of the blocks in which an account has one record among those of other people.
 const SHARED_BLOCK: usize = 100;
-const PATIENCE: Duration = Duration::from_secs(10 * 60);
+const PATIENCE: Duration = Duration::from_mins(10);
 /// The time in which the vaults write new records to their stores.
 const SETTLING: Duration = Duration::from_secs(7);
 

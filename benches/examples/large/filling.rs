@@ -20,7 +20,7 @@ use tokio::task::JoinHandle;
 /// The number of parallel lanes. Each has its own session.
 const LANES: u64 = 4;
 /// How long to retry a block that is not acknowledged.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 /// The number of records between two progress messages.
 const PROGRESS_RECORDS: u64 = 1_000_000;
 

@@ -17,7 +17,7 @@ use tokio::task::JoinHandle;
 const BATCH: u32 = 100;
 const PERIOD: Duration = Duration::from_millis(500);
 /// How long to retry a call.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Statistics about the records sent so far.
 #[derive(Clone, Copy, Default)]

@@ -41,7 +41,7 @@ use bailiwick_benches::measured::measured;
 use bailiwick_tests::http::get;
 use bailiwick_tests::scrape::Scrape;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();

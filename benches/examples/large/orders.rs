@@ -24,7 +24,7 @@ use serde_json::json;
 use crate::DAY;
 
 /// The timeout for each stage of a request.
-const PATIENCE: Duration = Duration::from_secs(30 * 60);
+const PATIENCE: Duration = Duration::from_mins(30);
 /// The number of records that each approver may release in a day.
 const DAILY_RECORDS: i64 = 4_000_000;
 /// The reviewers who approve: two of each committee.

@@ -38,16 +38,16 @@ const SPARE_BYTES: u64 = 4 << 30;
 /// The number of records per subject.
 const SUBJECT_RECORDS: u64 = 10;
 /// The timeout for starting all processes.
-const SET_UP: Duration = Duration::from_secs(5 * 60);
+const SET_UP: Duration = Duration::from_mins(5);
 /// The timeout for storing twenty million records.
-const STORE_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+const STORE_TIMEOUT: Duration = Duration::from_hours(2);
 /// The time within which a new vault must be a voter and have almost caught up. The slow vault gets
 /// proportionally more.
-const REPLACE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const REPLACE_TIMEOUT: Duration = Duration::from_mins(30);
 /// The number of Raft entries by which a replica may trail while records arrive.
 const LAG: u64 = 100;
 /// The time within which a vault that is ready must have every acknowledged record.
-const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
 /// How often to print the new vault's progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -68,7 +68,7 @@ pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<(
     let edge = ActingEdge::of(&cluster, now()).await?;
     let erased = cluster.subject(ERASED)?;
     let subjects = records.div_ceil(SUBJECT_RECORDS);
-    let seen_at = now().minus(Duration::from_secs(10 * 60));
+    let seen_at = now().minus(Duration::from_mins(10));
     let filled = fill(edge, records, move |number| {
         let subject = match number % subjects {
             0 => erased,

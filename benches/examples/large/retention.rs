@@ -23,7 +23,7 @@ use crate::{DAY, own_binary, run_timed_step, stored_record_count};
 const STORED_PER_SECOND: u64 = 30_000;
 /// The number of records per subject.
 const SUBJECT_RECORDS: u64 = 10;
-const PATIENCE: Duration = Duration::from_secs(3600);
+const PATIENCE: Duration = Duration::from_hours(1);
 /// The leader looks for due records every ten seconds.
 const START_WITHIN: Duration = Duration::from_secs(30);
 /// How often to read the number of records.

@@ -20,7 +20,7 @@ use crate::events::write_events;
 use crate::system::Load;
 
 /// How long the edge may take to answer a call.
-const CALL_TIMEOUT: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// One connection to the edge.
 pub(crate) struct Backend {

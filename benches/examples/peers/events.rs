@@ -13,7 +13,7 @@ use crate::system::Load;
 
 pub(crate) const ACCOUNTS: u32 = 10_000_000;
 /// How long the benchmark's policy keeps an address.
-pub(crate) const RETENTION: Duration = Duration::from_secs(180 * 86_400);
+pub(crate) const RETENTION: Duration = Duration::from_hours(180 * 24);
 /// Each jurisdiction, with the start of its phone numbers. Most jobs use only the first three.
 pub(crate) const COUNTRIES: [(&str, &str); 30] = [
     ("FR", "+3361"),

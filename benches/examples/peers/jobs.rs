@@ -27,7 +27,7 @@ const FILL_TURN: u64 = 1_000_000;
 const EXPIRING: u64 = 480_000;
 /// The least time that is allowed for storing them.
 const EXPIRING_AHEAD: Duration = Duration::from_secs(30);
-const SWEEP_TIMEOUT: Duration = Duration::from_secs(120);
+const SWEEP_TIMEOUT: Duration = Duration::from_mins(2);
 /// After its turn, a system is watched in steps of this length until it is nearly idle.
 const SETTLE_STEP: Duration = Duration::from_millis(200);
 const SETTLE_STEPS: u32 = 25;
@@ -226,7 +226,7 @@ impl Comparison {
         let title = "Batches of 1,000, during a retention sweep";
         note(title);
         let due = now()
-            .plus(EXPIRING_AHEAD + Duration::from_secs(60))
+            .plus(EXPIRING_AHEAD + Duration::from_mins(1))
             .minute()
             .start();
         let old = Load {

@@ -7,7 +7,7 @@ use bailiwick_types::Timestamp;
 use futures::future::LocalBoxFuture;
 
 /// How long a system may take to start.
-const START_TIMEOUT: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The work of one round. Each client has its own connection, and makes one call at a time.
 #[derive(Clone, Copy)]

@@ -41,10 +41,10 @@ const RECORDS_PER_SECOND: u64 = 6000;
 /// A vault begins to read all its files a minute after its start.
 const SCRUB_BEGUN: Duration = Duration::from_secs(65);
 /// A vault removes deleted records from its files at most this often.
-const ROUND_PERIOD: Duration = Duration::from_secs(5 * 60);
+const ROUND_PERIOD: Duration = Duration::from_mins(5);
 /// The vaults are idle if each reads and writes less than a megabyte in this time.
 const QUIET: Duration = Duration::from_secs(10);
-const PATIENCE: Duration = Duration::from_secs(1800);
+const PATIENCE: Duration = Duration::from_mins(30);
 
 /// Measures a new cluster for each of `sizes`, and prints a Markdown table for it.
 #[allow(clippy::print_stdout, reason = "a measurement prints its figures")]

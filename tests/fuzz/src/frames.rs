@@ -37,7 +37,7 @@ async fn has_frames(input: &[u8]) -> bool {
     let mut written = BytesMut::new();
     let mut is_valid = true;
     loop {
-        let frame = reader.next(FRAME_BYTES, Duration::from_secs(60)).await.ok();
+        let frame = reader.next(FRAME_BYTES, Duration::from_mins(1)).await.ok();
         let decoded = frame::decode(&mut buffer, FRAME_BYTES).ok().flatten();
         assert_eq!(frame, decoded);
 

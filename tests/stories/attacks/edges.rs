@@ -54,7 +54,7 @@ async fn session(
         edge: id.parse()?,
         edge_key: key,
         now,
-        lifetime: Duration::from_secs(600),
+        lifetime: Duration::from_mins(10),
         max_block: 16,
     };
     let (header, sealer) = open_session(&mut rand::rng(), parameters)?;

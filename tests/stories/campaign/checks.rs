@@ -25,7 +25,7 @@ use super::people::{Reader, disclose_one};
 /// The number of accounts whose records are listed concurrently.
 const AT_ONCE: usize = 8;
 /// The timeout for idle replicas to reach the same Raft index.
-const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Runs all checks, and records each discrepancy in `memory` as a violation.
 ///

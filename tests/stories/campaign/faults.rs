@@ -14,7 +14,7 @@ use super::network::OTHERS;
 const ELECTION: Duration = Duration::from_secs(30);
 /// The longest allowed pause after a fault that left no majority. The processes must restart or
 /// resume, and elect a leader.
-const RETURN: Duration = Duration::from_secs(60);
+const RETURN: Duration = Duration::from_mins(1);
 /// The possible delays of each sync on a slow disk.
 const DELAYS_MS: [u64; 3] = [5, 20, 200];
 /// The error of a wrong clock. It is more than vaults tolerate from each other, but less than a

@@ -21,7 +21,7 @@ use super::binary;
 /// A quorum of reviewers from each committee.
 pub(crate) const QUORUMS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 /// The timeout for a restored cluster to elect leaders, cosign and accept records again.
-pub(crate) const RETURN: Duration = Duration::from_secs(60);
+pub(crate) const RETURN: Duration = Duration::from_mins(1);
 
 /// Returns the commands of the named block in docs/operators/hand-written.md. If the page has only
 /// a block `NAME-plan`, this returns it with `--yes` in place of `--dry-run`, as the page

@@ -15,9 +15,9 @@ use serde_json::{Value, json};
 
 use super::binary;
 
-const MINUTE: Duration = Duration::from_secs(60);
+const MINUTE: Duration = Duration::from_mins(1);
 /// How long the German policy keeps addresses.
-const RETENTION: Duration = Duration::from_secs(180 * 86_400);
+const RETENTION: Duration = Duration::from_hours(180 * 24);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_edge_with_a_wrong_clock_loses_nothing() -> anyhow::Result<()> {

@@ -87,11 +87,11 @@ async fn an_import_meets_a_freeze_and_loses_nothing() -> anyhow::Result<()> {
 
     let unfreeze = ["operator", "unfreeze", "FR", "--reason", "over", "--yes"];
     operated(&cluster, binary(), &unfreeze).await?;
-    let mut done = import.end(Duration::from_secs(120)).await?;
+    let mut done = import.end(Duration::from_mins(2)).await?;
     for _ in 0..3 {
         if !done {
             let again = Import::start(binary(), &cluster, &file)?;
-            done = again.end(Duration::from_secs(120)).await?;
+            done = again.end(Duration::from_mins(2)).await?;
         }
     }
 

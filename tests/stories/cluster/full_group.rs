@@ -21,7 +21,7 @@ const LIMIT: u32 = 5;
 const SESSION_SECONDS: u32 = 10;
 /// The timeout for the edge to notice the full group. It covers the open sessions, those started in
 /// advance, and a busy machine.
-const FULL_GROUP_TIMEOUT: Duration = Duration::from_secs(60);
+const FULL_GROUP_TIMEOUT: Duration = Duration::from_mins(1);
 const WHY: &str = "is full (max_group_records is 5)";
 
 fn lower_the_limit(root: &Path) -> anyhow::Result<()> {

@@ -16,7 +16,7 @@ const EDGE: &str = "edge-1";
 const WORKFLOW: [(&str, &str); 2] = [("jurisdiction", "FR"), ("role", "workflow")];
 /// The timeout for the count of approvers to change. A vault waits 20 s for an approver to answer a
 /// session, and notices at its next check.
-const SILENCE: Duration = Duration::from_secs(60);
+const SILENCE: Duration = Duration::from_mins(1);
 
 /// Returns the line about France in the keyless approver's health report, if there is one.
 async fn missing(cluster: &Running) -> anyhow::Result<Option<String>> {

@@ -24,7 +24,7 @@ use super::{binary, done, fails};
 
 /// The timeout for a membership change, which may wait for a Raft learner, an election and a
 /// removal.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 /// The number of records in one call.
 const BATCH: usize = 40;
 /// The number of batches that share an account. A fast machine stores more batches than intake may

@@ -149,11 +149,11 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     play(cluster.root(), LAST, "later")?;
     cluster.restart(LAST).await?;
 
-    let mut done = import.end(Duration::from_secs(120)).await?;
+    let mut done = import.end(Duration::from_mins(2)).await?;
     if !done {
         // The import exits if the edge had no leader for too long. Running it again resumes it.
         let again = Import::start(binary(), &cluster, &file)?;
-        done = again.end(Duration::from_secs(120)).await?;
+        done = again.end(Duration::from_mins(2)).await?;
     }
 
     ensure!(

@@ -79,7 +79,7 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
     })
     .await?;
     ensure!(
-        import.end(Duration::from_secs(240)).await?,
+        import.end(Duration::from_mins(4)).await?,
         "the import did not end well: {}",
         std::fs::read_to_string(file.with_extension("log"))?
     );

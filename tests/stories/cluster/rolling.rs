@@ -134,13 +134,13 @@ async fn a_rolling_restart_under_an_import_loses_nothing() -> anyhow::Result<()>
     );
 
     let log = file.with_extension("log");
-    let mut done = import.end(Duration::from_secs(120)).await?;
+    let mut done = import.end(Duration::from_mins(2)).await?;
 
     // The import exits if the edge had no leader for too long. Running it again resumes it.
     for _ in 0..3 {
         if !done {
             let again = Import::start(binary(), &running, &file)?;
-            done = again.end(Duration::from_secs(120)).await?;
+            done = again.end(Duration::from_mins(2)).await?;
         }
     }
 

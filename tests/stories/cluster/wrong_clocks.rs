@@ -24,7 +24,7 @@ const AHEAD: i64 = 1800;
 const MONTHS_AHEAD: i64 = 55 * 86_400;
 /// The timeout for the cluster to adjust: existing sessions must end, and new ones must start based
 /// on the log time.
-const BY_LOG_TIME: Duration = Duration::from_secs(60);
+const BY_LOG_TIME: Duration = Duration::from_mins(1);
 
 /// Starts a cluster, and returns it with the clock that two of its three French vaults share.
 /// `folder` must outlive both.

@@ -29,7 +29,7 @@ use super::{
 /// The size of an annex that is too large to be submitted in one call with its request.
 const ANNEX_BYTES: usize = 3 << 19;
 /// How long the e-mail lay in the mailbox before the clerk uploads it.
-const UNREAD_FOR: Duration = Duration::from_secs(24 * 3600);
+const UNREAD_FOR: Duration = Duration::from_hours(24);
 /// The reviewers who approve, two of each committee.
 pub(super) const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 /// A script that downloads the file behind a link, and returns it in hexadecimal.
@@ -302,7 +302,7 @@ impl Story<'_> {
 
 /// Formats a time as PostgreSQL prints a `timestamptz` in a session that is one hour ahead of UTC.
 fn timestamptz(at: Timestamp) -> String {
-    let local = at.plus(Duration::from_secs(3600)).to_string();
+    let local = at.plus(Duration::from_hours(1)).to_string();
     format!("{}.284619+01", local[..19].replace('T', " "))
 }
 

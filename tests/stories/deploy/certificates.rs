@@ -22,7 +22,7 @@ use super::{run, shipped, told};
 const OPENSSL: &str = "apt-get install openssl";
 const DOMAIN: &str = "bailiwick.example";
 /// The timeout for a call over the loopback interface.
-const SOON: Duration = Duration::from_secs(60);
+const SOON: Duration = Duration::from_mins(1);
 
 /// The four families of certificate authorities, with a few issued certificates and the bundled
 /// files.

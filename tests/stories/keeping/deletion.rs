@@ -87,7 +87,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
     let five_years = deleted_at
         .minute()
         .end()
-        .plus(Duration::from_secs(1825 * 86_400));
+        .plus(Duration::from_hours(1825 * 24));
     ensure!(
         reply.jurisdictions[1].kept_until == Some(five_years.to_string()),
         "{reply:?}"

@@ -19,7 +19,7 @@ use bailiwick_transport::ExpectedPeer;
 use bailiwick_types::{Digest, PeerRole, Timestamp};
 use serde_json::{Value, json};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 fn code_of(body: &Value) -> &str {
     body["error"]["code"].as_str().unwrap_or_default()

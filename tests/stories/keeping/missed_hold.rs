@@ -186,7 +186,7 @@ async fn enter_hold(cluster: &Running, account: &str) -> anyhow::Result<HoldView
         basis: "terms, section 4".to_owned(),
         entered_by: INTAKE.parse()?,
         placed_at: now,
-        expires_at: now.plus(Duration::from_secs(10 * 86_400)),
+        expires_at: now.plus(Duration::from_hours(10 * 24)),
         salt: [1; 32],
     };
     let step = HoldStep::Place {

@@ -44,7 +44,7 @@ const THIRD: [&str; 1] = ["fay"];
 const OTHERS: [&str; 4] = ["jonas", "klara", "nora", "oskar"];
 const ADDRESS: &str = "192.0.2.1";
 /// A time span that always reaches the next day, whenever the test runs.
-const LATER: Duration = Duration::from_secs(25 * 3600);
+const LATER: Duration = Duration::from_hours(25);
 
 impl Story {
     /// Starts a cluster with five approvers per committee, except those in `start_later`. French

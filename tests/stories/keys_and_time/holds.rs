@@ -39,10 +39,10 @@ const AWAY: &str = "workflow-3";
 const WATCHED: &str = "workflow-1";
 /// A quorum of reviewers from each committee.
 const APPROVING: [&str; 4] = ["anna", "ben", "dora", "emil"];
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 /// How far back imported records are dated. It is short because here records become due by their
 /// own age.
-const LATELY: Duration = Duration::from_secs(300);
+const LATELY: Duration = Duration::from_mins(5);
 
 /// Changes the policy to keep records for one day, so that each day's keys are kept for one more.
 /// A number's day counts from its confirmation, so that numbers share the keys that are destroyed.

@@ -81,7 +81,7 @@ async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> 
     // Get a fresh checkpoint, because an order is encrypted only to keys that such a checkpoint
     // covers.
     let operator = story.cluster.stage.operator().map_err(failed)?;
-    let later = story.clocks.now().plus(Duration::from_secs(600));
+    let later = story.clocks.now().plus(Duration::from_mins(10));
     story.pass(&operator, later).await?;
 
     let request = story.request(ACCOUNT, &[begin, story.ago(1)], "long")?;

@@ -20,7 +20,7 @@ const SUBJECTS: u16 = 25;
 const PEOPLE: [&str; 4] = ["anna", "ben", "dora", "emil"];
 
 /// The age at which a record can no longer be in transit, so that a selection must include it.
-const SURELY_THERE: Duration = Duration::from_secs(5 * 60);
+const SURELY_THERE: Duration = Duration::from_mins(5);
 
 /// Deletes the last entry of the subject index, so that its record can no longer be found.
 fn hide_a_record(store: &RecordStore) -> anyhow::Result<()> {
@@ -124,7 +124,7 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     story.put("old", "192.0.2.8")?;
 
     let operator = story.cluster.stage.operator().map_err(failed)?;
-    let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
+    let later = story.clocks.now().plus(Duration::from_hours(25));
     story.pass(&operator, later).await?;
 
     let is_indexed = || async {

@@ -25,7 +25,7 @@ use super::people::{LOST, OTHERS, lose_a_machine};
 /// The default number of sessions. `BAILIWICK_SESSIONS` overrides it.
 const SESSIONS: usize = 300;
 /// The time limit for 100,000 sessions on two cores.
-const GOAL: Duration = Duration::from_secs(300);
+const GOAL: Duration = Duration::from_mins(5);
 /// The kind of the tables that hold session headers. There is one per key period.
 pub(super) const HEADERS: u16 = 21;
 /// The first number for the added sessions. The edge's real sessions of the day have lower ones.
@@ -33,7 +33,7 @@ const FIRST: u32 = 1_000;
 /// The number of headers written in one transaction.
 pub(super) const AT_ONCE: usize = 2_000;
 /// The time limit for the default number of sessions, while other tests run too.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_mins(2);
 
 /// A session's id, and its header as a vault stores it.
 pub(super) type Stored = (SessionId, Vec<u8>);
@@ -148,11 +148,11 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
 
     let seen = story.file(LOST, "successors-data/FR/rosters");
     let looks = || async { Ok(seen.exists().then_some(())) };
-    eventually("the change in the log", Duration::from_secs(60), looks).await?;
+    eventually("the change in the log", Duration::from_mins(1), looks).await?;
     story.cluster.stage.stop(LOST).map_err(failed)?;
 
     let operator = story.cluster.stage.operator().map_err(failed)?;
-    let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
+    let later = story.clocks.now().plus(Duration::from_hours(25));
     story.pass(&operator, later).await?;
 
     // Approvers check whether the delay is over once a minute, and when they start.

@@ -116,7 +116,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
 
     let request = order(&story, asked, &[story.ago(10), story.ago(1)]).await?;
 
-    let mut inflow = Inflow::begin(&story, CODE, Duration::from_secs(60)).await?;
+    let mut inflow = Inflow::begin(&story, CODE, Duration::from_mins(1)).await?;
 
     // No look-up fails while the new partitions learn who is enrolled.
     let grown = std::thread::scope(|scope| {

@@ -249,7 +249,7 @@ async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Resu
     repeat(&story, OPERATOR, &grow).await?;
     story
         .clocks
-        .set(story.clocks.now().plus(Duration::from_secs(33 * 60)))?;
+        .set(story.clocks.now().plus(Duration::from_mins(33)))?;
 
     // The edge has had no real time in which to hear of the growth.
     story.cluster.stage.stop(EDGE).map_err(failed)?;

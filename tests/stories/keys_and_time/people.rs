@@ -443,7 +443,7 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     inflow.is_there(&story, 0).await?;
 
     let operator = story.cluster.stage.operator().map_err(failed)?;
-    let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
+    let later = story.clocks.now().plus(Duration::from_hours(25));
     story.pass(&operator, later).await?;
     inflow.goes_on(&story, 2).await?;
 

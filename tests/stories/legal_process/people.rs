@@ -34,7 +34,7 @@ use serde_json::{Value, json};
 use super::countries::{Authority, Country};
 use super::world::{OFFICER, officer_key};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// The timeout for a request's state to change. It is long because all five countries work at once.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
 /// The description of the offence in every order. It is a canary that must appear in no process's

@@ -24,7 +24,7 @@ use super::{BOTH_QUORUMS, console, one_record};
 fn paper_order_form(reference: &str) -> String {
     let window = window();
     let issued = bailiwick_client::now();
-    let issued = issued.minus(Duration::from_secs(86_400)).to_string();
+    let issued = issued.minus(Duration::from_hours(24)).to_string();
     let from = window.from;
     let to = window.to;
     let day = &issued[..10];

@@ -34,7 +34,7 @@ fn ago(minutes: u64) -> Timestamp {
 /// Returns a court's order for the phone records of the subject who has `NUMBER`.
 fn order() -> anyhow::Result<String> {
     let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;
-    let until = ago(0).plus(Duration::from_secs(20 * 86_400));
+    let until = ago(0).plus(Duration::from_hours(20 * 24));
     order["reference"] = json!("2026/79");
     order["issued_at"] = json!(ago(24 * 60).to_string());
     order["valid_from"] = order["issued_at"].clone();

@@ -78,7 +78,7 @@ impl Clerk {
         let missing = self.missing_searches(&order).await?;
         ensure!(missing == MissingSearches::default(), "{missing:?}");
 
-        order.scope.from = order.scope.from.minus(Duration::from_secs(300));
+        order.scope.from = order.scope.from.minus(Duration::from_mins(5));
         self.lacks_search(&order).await
     }
 
@@ -123,7 +123,7 @@ impl Clerk {
         ended.rosters.clear();
 
         // The time for which a caller waits has passed.
-        ended.logged_at = ended.logged_at.minus(Duration::from_secs(60));
+        ended.logged_at = ended.logged_at.minus(Duration::from_mins(1));
         let (_, is_unread) = wait_for_reading(&self.reach, ended.clone()).await;
         ensure!(!is_unread, "both committees have read the order");
 

@@ -163,7 +163,7 @@ async fn line_of_a_stopped_console() -> anyhow::Result<String> {
     let _stopped = stop.clone().drop_guard();
     watch.listen(&section, folder.path(), stop)?;
     send_heartbeat(&section.socket, None).await?;
-    let later = Instant::now() + Duration::from_secs(3600);
+    let later = Instant::now() + Duration::from_hours(1);
     eventually("the heartbeat", PATIENCE, async || Ok(watch.fault(later))).await
 }
 

@@ -150,7 +150,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
         std::fs::write(&log, "")?;
 
         let import = Import::start(BINARY, cluster, &file)?;
-        let has_succeeded = import.end(Duration::from_secs(60)).await?;
+        let has_succeeded = import.end(Duration::from_mins(1)).await?;
         let said = std::fs::read_to_string(&log)?;
         let has_warned = said.contains("searches for IP addresses are off in FR, US.");
         ensure!(
@@ -168,7 +168,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
         let rows = format!("account,phone,confirmed_at\nimported,+{DIGITS},{at}\n{change}");
         std::fs::write(&numbers, rows)?;
         let import = Import::start(BINARY, cluster, &numbers)?;
-        let has_succeeded = import.end(Duration::from_secs(60)).await?;
+        let has_succeeded = import.end(Duration::from_mins(1)).await?;
         let said = std::fs::read_to_string(numbers.with_extension("log"))?;
         ensure!(
             has_succeeded == succeeds && said.contains(summary),

@@ -192,7 +192,7 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
     }
 
     let line = "a number, an ending or a deletion of backend-1 was refused (field number, code";
-    eventually("the edge's report", Duration::from_secs(60), || async {
+    eventually("the edge's report", Duration::from_mins(1), || async {
         let shown = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
         Ok(shown["system"]["warnings"]
             .to_string()

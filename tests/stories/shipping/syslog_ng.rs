@@ -15,7 +15,7 @@ use bailiwick_tests::{Group, Running, ending, eventually, failed, inside, window
 use super::{BINARY, ingest, login, with_id};
 
 /// How long the shipper may take to catch up.
-const CATCHING_UP: Duration = Duration::from_secs(240);
+const CATCHING_UP: Duration = Duration::from_mins(4);
 /// The log has an invalid line before every record with a multiple of this number.
 const INVALID_EVERY: usize = 97;
 

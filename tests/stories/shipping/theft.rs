@@ -12,7 +12,7 @@ use super::{BINARY, ingest};
 /// Declares the cluster's only backend stolen, so no step that stores records can follow.
 pub(super) async fn ends_the_backends_access(cluster: &Running) -> anyhow::Result<()> {
     let since = bailiwick_client::now()
-        .minus(Duration::from_secs(60))
+        .minus(Duration::from_mins(1))
         .to_string();
     let command = |backend| {
         [

@@ -20,7 +20,7 @@ const SIZE_STEP: u32 = 64;
 /// The jurisdiction with the disclosure, and one without.
 const LOGS: [&str; 2] = ["FR", "DE"];
 /// The timeout for a log to grow, and for it to do so regularly.
-const TIMEOUT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 fn prepare(root: &Path) -> anyhow::Result<()> {
     for number in 1..=3 {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_tests::window;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 /// The identifier by which an order certificate names a person.
 pub(crate) enum SubjectIdentifier {

@@ -445,7 +445,7 @@ async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
 async fn a_secret(cluster: &Running) -> anyhow::Result<()> {
     let epoc = certificate("2026/107", &[SubjectIdentifier::Account("ida")], true);
     let case = Case::open(cluster, "2026/107", &[("epoc.xml", epoc)])?;
-    let months = Duration::from_secs(60 * 86_400);
+    let months = Duration::from_hours(60 * 24);
     let until = bailiwick_client::now().plus(months);
     let convert =
         format!("order convert epoc.xml --out order.json --set gag_until={until} {OFFENCE}");

@@ -57,7 +57,7 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
 
     let mut order: Value = serde_json::from_str(&order("2026/120", "nadia")?)?;
     order["scope"]["from"] = json!(day(now, 50).to_string());
-    order["scope"]["to"] = json!(day(now, 50).plus(Duration::from_secs(3600)).to_string());
+    order["scope"]["to"] = json!(day(now, 50).plus(Duration::from_hours(1)).to_string());
 
     let files = [("users.csv", users), ("order.json", order.to_string())];
     let case = Case::open(cluster, "2026/120", &files)?;
@@ -98,7 +98,7 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
         .map(|field| Timestamp::parse_rfc3339(records[0][field].as_str().unwrap_or_default()));
     let from = from?;
     let until = until?;
-    let is_recent = now.since(from) < Duration::from_secs(2 * 3600);
+    let is_recent = now.since(from) < Duration::from_hours(2);
     ensure!(is_recent && now < until, "{records:?}");
     Ok(())
 }

@@ -75,7 +75,7 @@ fn ago(minutes: u64) -> Timestamp {
 pub(super) fn order(file_number: &str, subject: &str) -> anyhow::Result<String> {
     let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;
     let issued = ago(24 * 60).to_string();
-    let until = ago(0).plus(Duration::from_secs(20 * 86_400));
+    let until = ago(0).plus(Duration::from_hours(20 * 24));
     order["reference"] = json!(file_number);
     order["issued_at"] = json!(issued);
     order["valid_from"] = json!(issued);

@@ -332,7 +332,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     let mut search: Value = serde_json::from_str(&order("2026/194", "192.0.2.194")?)?;
     let from = day(bailiwick_client::now(), 75);
     search["scope"]["from"] = from.to_string().into();
-    search["scope"]["to"] = from.plus(Duration::from_secs(1800)).to_string().into();
+    search["scope"]["to"] = from.plus(Duration::from_mins(30)).to_string().into();
 
     let case = Case::open(cluster, "2026/194", &[("order.json", search.to_string())])?;
     case.signs(COURT_OFFICER, "order").await?;

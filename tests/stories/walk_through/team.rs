@@ -25,7 +25,7 @@ use serde_json::Value;
 const MAX_COMMANDS_PER_PERSON: usize = 6;
 /// The timeout for a request's state to change. It is long because thirteen processes on two cores
 /// handle several cases at once.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const PATIENCE: Duration = Duration::from_mins(1);
 /// Exactly a quorum of reviewers from each committee.
 const REVIEWERS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 

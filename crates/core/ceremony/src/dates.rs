@@ -22,7 +22,7 @@ const REMEDY: &str = "either this clock or the signer's is wrong; if it is the s
 
 /// The longest usual time between two revocation lists. A timer signs one every day.
 #[cfg(feature = "full")]
-const USUAL_PAUSE: Duration = Duration::from_secs(3 * 86_400);
+const USUAL_PAUSE: Duration = Duration::from_hours(72);
 
 #[cfg(feature = "full")]
 impl Organisation {

@@ -39,7 +39,7 @@ pub use courier::{COURIER_DAYS, Courier};
 use takeover::Changeover;
 
 /// The validity of the certificate with which an organisation publishes a revocation list.
-const PUBLISHER_VALIDITY: Duration = Duration::from_secs(600);
+const PUBLISHER_VALIDITY: Duration = Duration::from_mins(10);
 
 /// An organisation's private keys.
 pub struct OrganisationKeys {

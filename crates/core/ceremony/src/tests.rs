@@ -638,7 +638,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
     ]);
 
     let first = provider.publish_bundle().certificates[&name("gus")].clone();
-    let later = now().plus(Duration::from_secs(200 * 86_400));
+    let later = now().plus(Duration::from_hours(200 * 24));
     let TestOrganisation {
         organisation,
         own_files,
@@ -804,10 +804,10 @@ fn bundle_at(side: &mut TestOrganisation, at: Timestamp) -> Bundle {
 
 #[test]
 fn a_bundle_from_a_wrong_clock_is_refused_and_the_next_one_repairs_it() {
-    let wrong_by = Duration::from_secs(400 * 86_400);
+    let wrong_by = Duration::from_hours(400 * 24);
     for (clock, reason) in [
         (now().plus(wrong_by), "is not valid before"),
-        (now().plus(Duration::from_secs(7200)), "is in the future"),
+        (now().plus(Duration::from_hours(2)), "is in the future"),
         (now().minus(wrong_by), "expired at"),
     ] {
         let (mut provider, _) = set_up_both_organisations();

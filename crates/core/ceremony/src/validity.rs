@@ -15,7 +15,7 @@ pub const LIST_DAYS: u64 = 30;
 #[cfg(feature = "full")]
 pub(crate) const AUTHORITY_DAYS: u64 = 3650;
 /// How long before its issue a certificate is valid, for machines whose clocks are behind.
-pub(crate) const BACKDATED: Duration = Duration::from_secs(3600);
+pub(crate) const BACKDATED: Duration = Duration::from_hours(1);
 
 pub(crate) fn days(count: u64) -> Duration {
     Duration::from_secs(count * 86_400)

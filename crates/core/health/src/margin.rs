@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::observation::{Approver, Committee, Observation, Sighting, StoredPeriod};
 
 /// The age after which a signed check says nothing. Approvers sign one every few seconds.
-const CHECK_LIFETIME: Duration = Duration::from_secs(5 * 60);
+const CHECK_LIFETIME: Duration = Duration::from_mins(5);
 
 /// The margin of one committee. It is negative if some records have no quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

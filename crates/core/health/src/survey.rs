@@ -12,7 +12,7 @@ use crate::observation::Committee;
 use crate::staffing::Staffing;
 
 /// How long the vaults may take to close a key period that is due. They usually need seconds.
-const CLOSING_TIME: Duration = Duration::from_secs(600);
+const CLOSING_TIME: Duration = Duration::from_mins(10);
 
 /// The facts that take further calls, a trust file or a bundle. The default has no obstacle.
 #[derive(Clone, Debug, Default)]

@@ -22,7 +22,7 @@ use crate::vocabulary::Party;
 
 /// The time after a request's entry for which it waits for the enforcing authority, however early
 /// the order arrived. A policy's `window_hours` applies instead if it is shorter.
-pub const SHORTEST_WAIT: Duration = Duration::from_secs(24 * 3600);
+pub const SHORTEST_WAIT: Duration = Duration::from_hours(24);
 
 /// The time between an order's arrival and the entry of its request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

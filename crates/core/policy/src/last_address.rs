@@ -5,7 +5,7 @@ use std::time::Duration;
 use bailiwick_types::{Minute, Timestamp};
 
 /// The length of the day on which the clocks go back.
-const LONGEST_DAY: Duration = Duration::from_secs(25 * 3600);
+const LONGEST_DAY: Duration = Duration::from_hours(25);
 
 /// The time up to which an order asks for each account's last IP address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

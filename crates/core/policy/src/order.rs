@@ -26,7 +26,7 @@ use crate::vocabulary::{
 
 /// How long before its log time a request for the current phone number may have been prepared. This
 /// allows for the clerk's clock and for retries.
-pub const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
+pub const CURRENT_NUMBER_SLACK: Duration = Duration::from_mins(15);
 
 /// The offence that the order names.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]

@@ -29,7 +29,7 @@ pub const UNCONFINED_VARIABLE: &str = "BAILIWICK_UNCONFINED_SANDBOX";
 /// The argument that makes the program act as the child.
 pub const ARGUMENT: &str = "--read-signed-files";
 /// The time after which a child that the machine has not let finish is stopped.
-pub const DEADLINE: Duration = Duration::from_secs(120);
+pub const DEADLINE: Duration = Duration::from_mins(2);
 /// The first byte of a question about a seal. A [`SealQuestion`] follows.
 pub const FIND_SEAL: u8 = 1;
 

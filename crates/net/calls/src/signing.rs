@@ -24,7 +24,7 @@ use crate::lock;
 
 /// How far this machine's clock may differ from the group's log time. Beyond this, a signed command
 /// is dated with the log time instead of the local time.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(5 * 60);
+const CLOCK_TOLERANCE: Duration = Duration::from_mins(5);
 
 /// Reads a group's root, without verifying it.
 ///

@@ -33,7 +33,7 @@ fn record() -> RecordToSeal {
         subject: SubjectPseudonym(rand::random()),
         plaintext: Plaintext::Phone(PhoneRecord {
             digits: "33612345678".to_owned(),
-            confirmed_at: bailiwick_client::now().minus(Duration::from_secs(60)),
+            confirmed_at: bailiwick_client::now().minus(Duration::from_mins(1)),
         }),
     }
 }
@@ -60,7 +60,7 @@ async fn measure(callers: usize, records: usize) -> f64 {
         edge: name("edge-1"),
         key: SigningKey::from_bytes(&[42; 32]),
         trust: world.trust(),
-        session_lifetime: Duration::from_secs(600),
+        session_lifetime: Duration::from_mins(10),
         high_water: Arc::new(MemoryHighWater::default()),
     });
 

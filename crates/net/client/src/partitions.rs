@@ -25,11 +25,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const LAYOUT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The age up to which a layout may decide where a deletion goes.
-const LAYOUT_VALID_FOR: Duration = Duration::from_secs(5 * 60);
+const LAYOUT_VALID_FOR: Duration = Duration::from_mins(5);
 
 /// A deletion also goes to the partitions that start within this time, because records may be dated
 /// ten minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's lead time.
-const DELETION_LEAD: Duration = Duration::from_secs(20 * 60);
+const DELETION_LEAD: Duration = Duration::from_mins(20);
 
 /// Returns the partitions that have a part of a request's selection.
 ///

@@ -24,9 +24,9 @@ pub const KEPT_LISTS: &str = "revocations.pem";
 /// How often a service asks the next of its seeds.
 const EXCHANGE_PERIOD: Duration = Duration::from_secs(5);
 /// How long a service leaves a vault alone that does not exchange lists.
-const UNSUPPORTED_PAUSE: Duration = Duration::from_secs(5 * 60);
+const UNSUPPORTED_PAUSE: Duration = Duration::from_mins(5);
 /// How long commands use their lists before they ask for newer ones.
-const COMMAND_PERIOD: Duration = Duration::from_secs(10 * 60);
+const COMMAND_PERIOD: Duration = Duration::from_mins(10);
 /// How long a command waits for newer lists.
 const COMMAND_PATIENCE: Duration = Duration::from_secs(3);
 

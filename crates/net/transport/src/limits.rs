@@ -46,7 +46,7 @@ pub(crate) const WRITE_BYTES: usize = 256 << 10;
 /// records. The buffer of a longer frame doubles whenever it is full.
 pub(crate) const RESERVED_FRAME_BYTES: usize = 512 << 10;
 /// The longest deadline that a call may have. A longer one is reduced to this.
-pub const DEADLINE_CEILING: Duration = Duration::from_secs(10 * 60);
+pub const DEADLINE_CEILING: Duration = Duration::from_mins(10);
 /// The maximum number of calls awaiting replies on one client connection.
 pub const CALLS_WAITING: usize = 4096;
 /// The maximum size of a refusal's message in bytes.
@@ -58,7 +58,7 @@ pub const TLS_FILE_BYTES: u64 = 4 << 20;
 /// How long a connection may stay open past its maximum age while it carries a snapshot. At one
 /// megabyte per second, this is enough for a billion records. Its certificates are still checked
 /// for expiry.
-pub const SNAPSHOT_AGE: Duration = Duration::from_secs(5 * 24 * 60 * 60);
+pub const SNAPSHOT_AGE: Duration = Duration::from_hours(5 * 24);
 /// How often to check whether the snapshot that keeps an old connection open has finished.
 pub const SNAPSHOT_CHECK_PERIOD: Duration = Duration::from_secs(1);
 /// How often an open connection's certificates are checked for expiry.
@@ -68,9 +68,9 @@ pub const VALIDITY_CHECK_PERIOD: Duration = Duration::from_secs(30);
 pub const CERTIFICATE_NOTICE: Duration = Duration::from_secs(10);
 /// How long a connection may stay open after a revocation list has expired. It equals the maximum
 /// age of a server's connections.
-pub const REVOCATIONS_OVERDUE: Duration = Duration::from_secs(60 * 60);
+pub const REVOCATIONS_OVERDUE: Duration = Duration::from_hours(1);
 /// How long before a certificate or revocation list expires the process starts logging reminders to
 /// renew it.
-pub const EXPIRY_NOTICE: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+pub const EXPIRY_NOTICE: Duration = Duration::from_hours(7 * 24);
 /// The interval between log messages that warn of an expiring certificate or revocation list.
-pub const EXPIRY_REMINDER_PERIOD: Duration = Duration::from_secs(6 * 60 * 60);
+pub const EXPIRY_REMINDER_PERIOD: Duration = Duration::from_hours(6);

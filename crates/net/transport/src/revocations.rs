@@ -19,7 +19,7 @@ use crate::tls::{TlsError, read_pem};
 
 /// How far in the future a list may be dated and still be passed on. A list that was made with a
 /// wrong clock would otherwise hide all correct lists until its date.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(10 * 60);
+const CLOCK_TOLERANCE: Duration = Duration::from_mins(10);
 
 /// The issuer and validity period of a certificate revocation list.
 #[derive(Debug, Clone, PartialEq, Eq)]

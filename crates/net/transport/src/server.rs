@@ -103,7 +103,7 @@ impl Default for ServerOptions {
             handshake_timeout: Duration::from_secs(5),
             idle_timeout: Duration::from_secs(30),
             keepalive: Duration::from_secs(1),
-            maximum_age: Duration::from_secs(60 * 60),
+            maximum_age: Duration::from_hours(1),
             age_grace: Duration::from_secs(5),
             handshakes_pending: 256,
             connections_per_peer: 16,

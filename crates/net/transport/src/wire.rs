@@ -348,7 +348,7 @@ mod tests {
     use crate::frame::Kind;
     use crate::limits::{FRAME_BYTES, HEADER_BYTES};
 
-    const PATIENCE: Duration = Duration::from_secs(60);
+    const PATIENCE: Duration = Duration::from_mins(1);
 
     fn data(payload: &[u8]) -> Frame {
         Frame::new(Kind::Data, 3, Bytes::copy_from_slice(payload))

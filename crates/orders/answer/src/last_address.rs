@@ -77,5 +77,5 @@ pub(crate) fn describe_none(search: &str, place: &str, language: Language) -> St
 
 /// Formats the last minute of a lookup that ends at `end`.
 pub(crate) fn format_cutoff(end: Timestamp) -> String {
-    format_minute(end.minus(Duration::from_secs(60)))
+    format_minute(end.minus(Duration::from_mins(1)))
 }

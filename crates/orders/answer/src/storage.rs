@@ -17,7 +17,7 @@ use crate::texts::storage as text;
 /// The longest delay that the certificate calls "at or near the time". A time of storage is known
 /// only to within an edge's session, which lasts up to an hour, so a shorter limit would exclude
 /// records that were stored at once. [`Timeliness::statement`] gives the limit in words.
-const MAX_PROMPT_DELAY: Duration = Duration::from_secs(2 * 3600);
+const MAX_PROMPT_DELAY: Duration = Duration::from_hours(2);
 
 /// How soon after its login or confirmation a record was stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

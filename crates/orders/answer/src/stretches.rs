@@ -13,7 +13,7 @@ use crate::storage::Timeliness;
 const MAX_SEQUENTIAL_ROWS: usize = 50;
 /// In a longer table, other addresses do not interrupt a stretch whose own records are at most this
 /// far apart. Devices that are online together would otherwise need a row for each record.
-const MAX_INTERRUPTION: Duration = Duration::from_secs(3600);
+const MAX_INTERRUPTION: Duration = Duration::from_hours(1);
 
 /// Records of one user at one address, which all have the same mark.
 pub(crate) struct Stretch<'a> {

@@ -16,9 +16,9 @@ use crate::{Case, RequestKey};
 
 /// How long a clerk's e-mail may wait. A request can be recalled at any time, and that is checked
 /// only when the clerk sends the answer.
-pub const CLERKS_PATIENCE: Duration = Duration::from_secs(10 * 60);
+pub const CLERKS_PATIENCE: Duration = Duration::from_mins(10);
 /// How long an acknowledgement may wait.
-const PATIENCE: Duration = Duration::from_secs(24 * 3600);
+const PATIENCE: Duration = Duration::from_hours(24);
 
 /// An arrival's correspondence.
 #[derive(Clone, Default, Serialize, Deserialize)]

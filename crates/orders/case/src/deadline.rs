@@ -18,7 +18,7 @@ const EMERGENCY_HOURS: u32 = 8;
 /// The deadline for a preservation order, in hours. Laws require it "without undue delay", and
 /// records expire every day.
 const PRESERVATION_HOURS: u32 = 24;
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 /// Returns the shortest deadline that any of the policies sets for an order that matches the
 /// clerk's notes.

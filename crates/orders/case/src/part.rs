@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub const PAST_YEARS: u32 = 3;
 /// How long the desk remembers who sent a reply. Vaults delete most requests 400 days after their
 /// end.
-pub const SENDER_KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
+pub const SENDER_KEPT: Duration = Duration::from_hours(730 * 24);
 
 /// One request of a case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,7 +23,7 @@ use crate::reference::has_reference;
 use crate::{Case, Cases};
 
 /// How long an order whose date of issue is unknown may have been under way.
-const LONGEST_POST: Duration = Duration::from_secs(30 * 24 * 3600);
+const LONGEST_POST: Duration = Duration::from_hours(30 * 24);
 
 /// What the clerks have said about an e-mail.
 #[derive(Clone, Default, Serialize, Deserialize)]

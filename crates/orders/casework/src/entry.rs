@@ -809,7 +809,7 @@ pub(super) mod tests {
         let request = entered(long, now);
         assert!(request.not_after <= now.plus(REQUEST_LIFETIME));
         assert!(request.not_after > now.plus(REQUEST_LIFETIME).minus(Duration::from_secs(DAY)));
-        let again = entered(long, now.plus(Duration::from_secs(3600)));
+        let again = entered(long, now.plus(Duration::from_hours(1)));
         assert_eq!(again.id(), request.id());
     }
 }

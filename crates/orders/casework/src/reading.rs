@@ -21,7 +21,7 @@ pub const NOT_READ: &str =
     "the approvers have not read the order yet, and a rule may still refuse it";
 
 /// The time within which running approvers assess an order.
-const READING_TIME: Duration = Duration::from_secs(60);
+const READING_TIME: Duration = Duration::from_mins(1);
 /// The pause between two looks at a request.
 const PAUSE: Duration = Duration::from_millis(250);
 /// The number of pauses for which a caller waits at most, counted from the request's entry. They

@@ -15,7 +15,7 @@ use crate::page_error::PageError;
 use crate::{Console, Serves};
 
 /// How long the display names of authorities are cached. The register seldom changes.
-const TITLE_CACHE_LIFETIME: Duration = Duration::from_secs(5 * 60);
+const TITLE_CACHE_LIFETIME: Duration = Duration::from_mins(5);
 
 /// The cache of authorities' titles.
 #[derive(Default)]

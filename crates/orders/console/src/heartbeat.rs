@@ -12,7 +12,7 @@ use bailiwick_types::Timestamp;
 use crate::server::Certificate;
 
 /// How long before its end a certificate is reported. Automatic issuers renew earlier.
-const NOTICE: Duration = Duration::from_secs(14 * 24 * 60 * 60);
+const NOTICE: Duration = Duration::from_hours(14 * 24);
 
 /// Sends heartbeats to the service that listens on `socket`. Never returns.
 pub(crate) async fn run(socket: PathBuf, certificate: Option<Arc<Certificate>>) {

@@ -79,7 +79,7 @@ pub use words::codes::refusal_of;
 pub use words::referral::referral_sentences;
 
 /// How often to drop abandoned order drafts from memory.
-const DRAFT_CLEANUP_INTERVAL: Duration = Duration::from_secs(10 * 60);
+const DRAFT_CLEANUP_INTERVAL: Duration = Duration::from_mins(10);
 
 /// The shared state of a running console.
 pub struct Console {

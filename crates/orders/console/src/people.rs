@@ -34,7 +34,7 @@ const LETTERS: &[u8; 24] = b"abcdefghijkmnpqrstuvwxyz";
 /// The number of letters in an invitation code, which gives 73 bits of entropy.
 const CODE: usize = 16;
 /// How long an invitation can be used.
-const INVITATION_LIFETIME: Duration = Duration::from_secs(24 * 60 * 60);
+const INVITATION_LIFETIME: Duration = Duration::from_hours(24);
 
 /// A person who may sign in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -373,7 +373,7 @@ mod tests {
         invite(folder.path(), &ada, false).expect("a code");
         let invitations = folder.path().join("invitations");
         let count = || std::fs::read_dir(&invitations).expect("a folder").count();
-        let in_time = clock::now().plus(INVITATION_LIFETIME - Duration::from_secs(60));
+        let in_time = clock::now().plus(INVITATION_LIFETIME - Duration::from_mins(1));
         forget_expired(&invitations, in_time).expect("read");
         assert_eq!(count(), 1);
         forget_expired(&invitations, clock::now().plus(INVITATION_LIFETIME)).expect("read");

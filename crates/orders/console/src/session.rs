@@ -19,13 +19,13 @@ use crate::tickets::secret;
 const MAX_SESSIONS: usize = 4;
 /// The maximum time for which a user stays signed in, even while active. An untouched draft order
 /// is kept for the same time.
-pub(crate) const WORKDAY: Duration = Duration::from_secs(12 * 60 * 60);
+pub(crate) const WORKDAY: Duration = Duration::from_hours(12);
 /// The maximum number of cases per person for which checklist answers are kept. The least recently
 /// updated are dropped first.
 const MAX_ANSWER_DRAFTS: usize = 64;
 /// The maximum number of order drafts per person. The least recently updated is dropped first.
 const MAX_ORDER_DRAFTS: usize = 8;
-const MINUTE: Duration = Duration::from_secs(60);
+const MINUTE: Duration = Duration::from_mins(1);
 
 /// The kind of statement that a user has signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

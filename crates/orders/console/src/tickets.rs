@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 /// another drops the oldest.
 const MAX_TICKETS: usize = 1024;
 /// How long the single-use token in a form is valid.
-pub(crate) const TICKET_LIFETIME: Duration = Duration::from_secs(10 * 60);
+pub(crate) const TICKET_LIFETIME: Duration = Duration::from_mins(10);
 
 /// Returns an unguessable token: 32 random bytes in base64url.
 pub(crate) fn secret() -> String {

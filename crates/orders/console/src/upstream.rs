@@ -30,10 +30,10 @@ use crate::page_error::PageError;
 
 /// The timeout for a call from the console to its approver or intake desk. That service allows 15 s
 /// for each of its own calls to the vaults, and a large file takes several.
-const CALL_TIMEOUT: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_mins(1);
 /// How long a recipient may take to open records or to write an answer, which grows with the
 /// records.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
+const ANSWER_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// A client for a service on the console's machine.
 pub(crate) struct Upstream {

@@ -232,7 +232,7 @@ mod tests {
     use super::*;
 
     const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
-    const PAUSE: Duration = Duration::from_secs(900);
+    const PAUSE: Duration = Duration::from_mins(15);
 
     fn work(audience: Audience, key: &str, is_emergency: bool) -> Work {
         Work {

@@ -27,7 +27,7 @@ use super::inbox::{Inbox, not_saved, problem};
 
 /// The maximum number of arrivals that may be waiting to be entered.
 const MAX_WAITING_ARRIVALS: usize = 1000;
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 pub(super) fn no_such_arrival() -> Problem {
     problem(Refused::NO_ARRIVAL)

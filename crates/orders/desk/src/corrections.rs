@@ -25,7 +25,7 @@ use futures::future::join_all;
 use super::Desk;
 
 /// How long after a retraction an authority must have been told.
-const TELL_WITHIN: Duration = Duration::from_secs(5 * 24 * 3600);
+const TELL_WITHIN: Duration = Duration::from_hours(5 * 24);
 /// The most answers of a jurisdiction that one list examines. Later lists continue with the others.
 const ANSWERS_AT_ONCE: usize = 100;
 

@@ -31,10 +31,10 @@ use super::preservations::own_case;
 /// The pause before an unfinished plan is tried again. It doubles after each failure, up to the
 /// longest.
 const PAUSE: Duration = Duration::from_secs(10);
-const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+const LONGEST_PAUSE: Duration = Duration::from_mins(10);
 /// How far the clocks of the desk and the vaults may differ, and how late a call may reach the
 /// vaults.
-const SLACK: Duration = Duration::from_secs(120);
+const SLACK: Duration = Duration::from_mins(2);
 /// The number of requests that are listed at a time.
 const PAGE: u32 = 1000;
 

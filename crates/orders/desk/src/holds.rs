@@ -41,7 +41,7 @@ use super::entry_reply::read_order;
 use super::found::own_files;
 use super::orders::salts;
 
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 /// The range of a hold's duration in days. No policy may allow more.
 const DAYS: std::ops::RangeInclusive<u32> = 1..=366;
 

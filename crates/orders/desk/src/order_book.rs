@@ -23,7 +23,7 @@ use super::inbox::Inbox;
 const PAGE: u32 = 500;
 /// The number of requests that are read from the vaults at the same time.
 const PARALLEL_READS: usize = 16;
-const REFRESH_EVERY: Duration = Duration::from_secs(3600);
+const REFRESH_EVERY: Duration = Duration::from_hours(1);
 
 impl Inbox {
     /// Returns an answered request of the same case as `view` that was entered before `since`.

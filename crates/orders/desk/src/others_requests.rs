@@ -30,7 +30,7 @@ const PAGE: u32 = 500;
 /// then takes less than a minute.
 const PAUSE: Duration = Duration::from_secs(2);
 /// How long a request stays listed after it lapsed without its records being opened.
-const MISSED_FOR: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+const MISSED_FOR: Duration = Duration::from_hours(7 * 24);
 
 /// The requests whose records are ready, as entries of the clerks' list. An entry is `None` if the
 /// records are not for one of this desk's recipients.

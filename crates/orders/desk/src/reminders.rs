@@ -51,7 +51,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// failure.
 const BACKOFF: Duration = Duration::from_secs(1);
 /// How often to read the queue for metrics if no webhook is configured.
-const METRICS_INTERVAL: Duration = Duration::from_secs(60);
+const METRICS_INTERVAL: Duration = Duration::from_mins(1);
 /// The maximum number of consecutive attempts to post a reminder. It is tried again the next time
 /// that the desk checks the review queue.
 const ATTEMPTS: u32 = 5;

@@ -48,7 +48,7 @@ const RETRY_AFTER: Duration = Duration::from_secs(30);
 /// The file in the Maildir whose time of modification is that of the last successful fetch.
 const LAST_FETCH: &str = "last-fetch";
 /// How old that file may be. The shipped unit allows one fetch this much time.
-const MAX_FETCH_AGE: Duration = Duration::from_secs(600);
+const MAX_FETCH_AGE: Duration = Duration::from_mins(10);
 
 /// The options of `bailiwick mail`.
 #[derive(Clone, Debug, Args)]

@@ -12,7 +12,7 @@ use bailiwick_daemon::{clock, files};
 
 use crate::MailOptions;
 
-const SENDMAIL_TIMEOUT: Duration = Duration::from_secs(60);
+const SENDMAIL_TIMEOUT: Duration = Duration::from_mins(1);
 /// How often to check whether `sendmail` has ended.
 const POLL: Duration = Duration::from_millis(20);
 /// The exit codes of `sysexits.h` that blame the e-mail itself: its data and its user. An unknown

@@ -419,7 +419,7 @@ fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
             .output()
     };
 
-    let deadline = Instant::now() + Duration::from_secs(120);
+    let deadline = Instant::now() + Duration::from_mins(2);
     while !fetch("readyz")?.status.success()
         || outgoing::send(&options, &letter()).0 != Outcome::Accepted
     {

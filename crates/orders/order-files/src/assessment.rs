@@ -76,11 +76,11 @@ fn past_request(
 ) -> Result<Value, ReplayError> {
     let order_json: Value =
         serde_json::from_str(text).map_err(|error| ReplayError::Form(error.to_string()))?;
-    let day = Duration::from_secs(24 * 3600);
+    let day = Duration::from_hours(24);
     let before = now.minus(day).to_string();
     let after = now.plus(day).to_string();
     let signed_at = now.max(order.issued_at);
-    let soon = now.plus(Duration::from_secs(60)).to_string();
+    let soon = now.plus(Duration::from_mins(1)).to_string();
     let now = now.to_string();
 
     let kinds: Vec<&str> = DataCategory::ALL.iter().map(|kind| kind.as_str()).collect();

@@ -130,7 +130,7 @@ fn state_scope(part: &Part, draft: &mut Draft) {
             let why = "the minute of the only time that the order names";
             let minute = Timestamp::from_seconds(at.seconds() / 60 * 60);
             draft.assume("scope.from", Some(minute), why);
-            draft.assume("scope.to", Some(minute.plus(Duration::from_secs(60))), why);
+            draft.assume("scope.to", Some(minute.plus(Duration::from_mins(1))), why);
         }
         (from, to, _) => {
             draft.state("scope.from", from);

@@ -318,7 +318,7 @@ mod tests {
         let text = r#"<?xml version="1.0" encoding="ascii"?>"#.repeat(200_000) + "<a/>";
         let (sender, parsed) = std::sync::mpsc::channel();
         std::thread::spawn(move || sender.send(parse(&text).is_ok()));
-        let patience = std::time::Duration::from_secs(120);
+        let patience = std::time::Duration::from_mins(2);
         assert_eq!(parsed.recv_timeout(patience), Ok(true));
     }
 

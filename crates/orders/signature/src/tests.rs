@@ -116,7 +116,7 @@ fn trusted_issuer_identifies_the_signer() {
         assert_eq!(verified[0].organization.as_deref(), Some("Amtsgericht"));
 
         let age = now().since(verified[0].signed_at.unwrap());
-        assert!(age < Duration::from_secs(60), "{age:?}");
+        assert!(age < Duration::from_mins(1), "{age:?}");
 
         let refused = |document: &[u8], trusted: &TrustedCertificates, at| {
             verify(document, Some(&signature), trusted, at).unwrap_err()
@@ -130,7 +130,7 @@ fn trusted_issuer_identifies_the_signer() {
             "{refusal}"
         );
 
-        let in_a_month = now().plus(Duration::from_secs(30 * 86_400));
+        let in_a_month = now().plus(Duration::from_hours(30 * 24));
         let expired = refused(ORDER, &trusted, in_a_month);
         assert!(
             matches!(expired, SignatureRefusal::NotValid(_)),

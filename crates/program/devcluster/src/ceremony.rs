@@ -37,9 +37,9 @@ const DAYS: u16 = 7;
 /// How long keys are kept in a folder that 1.7.0 created. Two of its policies state no retention.
 const LIFETIME_OF_1_7_0: Duration = Duration::from_secs(30 * DAY);
 /// The timeout for the approvers to sign a key certificate.
-const CERTIFY_TIMEOUT: Duration = Duration::from_secs(60);
+const CERTIFY_TIMEOUT: Duration = Duration::from_mins(1);
 /// The timeout for a service to become ready.
-const READY_TIMEOUT: Duration = Duration::from_secs(60);
+const READY_TIMEOUT: Duration = Duration::from_mins(1);
 /// How often to poll a service's health port.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 

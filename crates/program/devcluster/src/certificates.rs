@@ -13,7 +13,7 @@ use bailiwick_casework::files::write_new;
 use bailiwick_ceremony::authority::{new_tls_key, signing_request};
 use bailiwick_types::{Digest, Identity, Name, PeerRole, Region, Timestamp};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// The validity of development certificates, in days. It must exceed the longest test that does not
 /// renew them, which moves the clocks by more than forty days.
 pub const VALID_DAYS: i64 = 60;

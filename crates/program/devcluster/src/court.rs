@@ -30,7 +30,7 @@ pub fn jurisdiction() -> Jurisdiction {
 /// Returns an order for an account's phone number that passes every check of the policy. It is
 /// issued at the end of `window`.
 pub(crate) fn order(officer: &str, account: &str, reference: &str, window: Window) -> Value {
-    let day = Duration::from_secs(86_400);
+    let day = Duration::from_hours(24);
     let issued = window.to.to_string();
     json!({
         "forum": FORUM.0, "instrument": "european-production-order",

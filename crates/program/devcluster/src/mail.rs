@@ -38,7 +38,7 @@ const ADDRESSES: [(usize, &str, u32); 3] = [
     (0, RECORDS[0].1, 0),
     (1, RECORDS[1].1, 0),
 ];
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 /// The number of base64 characters in one line of an e-mail.
 const LINE: usize = 76;
 

@@ -25,7 +25,7 @@ const RELOAD_WAIT: Duration = Duration::from_secs(35);
 /// moved.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The pause before a failed renewal is retried.
-const RETRY_PAUSE: Duration = Duration::from_secs(60);
+const RETRY_PAUSE: Duration = Duration::from_mins(1);
 
 /// Returns whether half of the certificates' validity has passed.
 pub(super) fn is_due(layout: &Layout, now: Timestamp) -> bool {
@@ -125,7 +125,7 @@ mod tests {
     fn a_cluster_outlives_its_certificates() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let first = bailiwick_client::now();
-        let day = Duration::from_secs(86_400);
+        let day = Duration::from_hours(24);
         let mut layout = create(&folder.path().join("cluster"), 7400, first)?;
         assert!(!is_due(&layout, first.plus(day * 29)) && is_due(&layout, first.plus(day * 31)));
 

@@ -272,7 +272,7 @@ fn usage(layout: &Layout) -> String {
     let reviewers = reviewers.join(" ");
 
     // The request asks for the current number, which must be from before it.
-    let earlier = bailiwick_client::now().minus(Duration::from_secs(600));
+    let earlier = bailiwick_client::now().minus(Duration::from_mins(10));
     let since = Timestamp::from_seconds(earlier.seconds());
 
     format!(

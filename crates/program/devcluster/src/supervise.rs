@@ -20,7 +20,7 @@ use anyhow::Context;
 pub const STOP_GRACE: Duration = Duration::from_secs(5);
 /// How long a vault may take to shut down when it is stopped by itself. The caller may then read
 /// its stores, which are complete only after the vault has synced each of them.
-const VAULT_STOP_GRACE: Duration = Duration::from_secs(60);
+const VAULT_STOP_GRACE: Duration = Duration::from_mins(1);
 /// How often to check whether a stopping child has exited.
 const POLL: Duration = Duration::from_millis(20);
 /// The argument that makes a child exit when this process does.

@@ -102,16 +102,16 @@ impl Default for RaftTimings {
             copies_patience: Duration::from_millis(20),
             read_deadline: Duration::from_secs(3),
             checkpoint_period: Duration::from_secs(5),
-            quiet_checkpoint_period: Duration::from_secs(10 * 60),
+            quiet_checkpoint_period: Duration::from_mins(10),
             checkpoint_bytes: 16 << 20,
             snapshot_entries: 5000,
             keep_entries: 1000,
             keep_bytes: 128 << 20,
-            keep_for_absent: Duration::from_secs(5 * 60),
+            keep_for_absent: Duration::from_mins(5),
             compare_period: Duration::from_secs(5),
-            scrub_pause: Duration::from_secs(60),
-            inquiry_patience: Duration::from_secs(60),
-            loss_patience: Duration::from_secs(60 * 60),
+            scrub_pause: Duration::from_mins(1),
+            inquiry_patience: Duration::from_mins(1),
+            loss_patience: Duration::from_hours(1),
         }
     }
 }

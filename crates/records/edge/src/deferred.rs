@@ -21,7 +21,7 @@ use super::timed_event::TimedEvent;
 /// The pause between two attempts to deliver the outbox.
 const PAUSE: Duration = Duration::from_secs(2);
 /// The shortest time between two warnings in the log.
-const WARNING_PAUSE: Duration = Duration::from_secs(60);
+const WARNING_PAUSE: Duration = Duration::from_mins(1);
 /// The start of the name of a jurisdiction's queue.
 const UPDATES: &str = "numbers-";
 /// The start of the name of a queue in which a stored outbox may have endings that were over the

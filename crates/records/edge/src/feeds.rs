@@ -21,7 +21,7 @@ const REPORTED_EXCESS: u64 = 20;
 /// The limit of that excess, so that fewer than 100 accepted records end a report.
 const MAX_EXCESS: u64 = 100;
 /// How long a backend is reported after its last refusal. A failed import is then forgotten.
-const REPORTED_FOR: Duration = Duration::from_secs(3600);
+const REPORTED_FOR: Duration = Duration::from_hours(1);
 /// The maximum number of backends that are followed.
 const BACKENDS: usize = 256;
 

@@ -30,7 +30,7 @@ const ASKED_EVERY: Duration = Duration::from_secs(10);
 const LONGEST_WAIT: Duration = Duration::from_secs(8);
 /// How long an answer of the vaults is used. A key starts 15 minutes after it is scheduled at the
 /// earliest, which leaves ten minutes for clocks that are ahead.
-const VALID_FOR: Duration = Duration::from_secs(5 * 60);
+const VALID_FOR: Duration = Duration::from_mins(5);
 
 /// An event that is about to be stored.
 #[derive(Clone, Copy)]

@@ -28,7 +28,7 @@ fn by_basis(basis: CustodyBasis) -> WordLabel {
 }
 
 /// The age from which a phone number counts as backdated when it arrives.
-const BACKDATED_AFTER: Duration = Duration::from_secs(7 * 24 * 3600);
+const BACKDATED_AFTER: Duration = Duration::from_hours(7 * 24);
 
 /// A report from a backend that can end or remove an account's stored records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

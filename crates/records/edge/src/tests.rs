@@ -160,7 +160,7 @@ async fn wait_until(condition: impl Fn() -> bool) -> anyhow::Result<()> {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    Ok(tokio::time::timeout(Duration::from_secs(60), met).await?)
+    Ok(tokio::time::timeout(Duration::from_mins(1), met).await?)
 }
 
 /// An edge that has found its mock vault.

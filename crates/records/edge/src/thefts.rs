@@ -26,7 +26,7 @@ const ASKED_EVERY: Duration = Duration::from_secs(10);
 const RETRY: Duration = Duration::from_secs(1);
 /// How long after a declaration a new session may still be marked: that minute, and one for clocks
 /// that differ.
-const MARKED_FOR: Duration = Duration::from_secs(120);
+const MARKED_FOR: Duration = Duration::from_mins(2);
 /// The most backends whose names an edge reports.
 const REPORTED_BACKENDS: usize = 256;
 

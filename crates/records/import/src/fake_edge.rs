@@ -197,7 +197,7 @@ async fn run(
     let pace = Pace {
         in_flight: 2,
         first_patience: Duration::from_secs(2),
-        patience: Duration::from_secs(3600),
+        patience: Duration::from_hours(1),
     };
 
     let kept = (&mut journal, &mut refused);

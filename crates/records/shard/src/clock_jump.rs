@@ -20,13 +20,13 @@ use crate::state::rows::{ShardState, read, write};
 use crate::state::tables::{CLOCK_JUMP, STATE};
 
 /// A step in log time longer than this is a jump. An outage of a weekend and a day is not.
-const JUMP: Duration = Duration::from_secs(72 * 3600);
+const JUMP: Duration = Duration::from_hours(72);
 /// How long the deletion of records and the expiry of holds ignore a jump of the log time by more
 /// than three days.
-const PAUSE: Duration = Duration::from_secs(24 * 3600);
+const PAUSE: Duration = Duration::from_hours(24);
 /// After this long without a command, the leader advances the log time. Otherwise a few quiet days
 /// would look like a jump.
-pub(crate) const QUIET: Duration = Duration::from_secs(12 * 3600);
+pub(crate) const QUIET: Duration = Duration::from_hours(12);
 
 /// The last jump of the log's time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

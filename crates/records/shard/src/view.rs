@@ -11,8 +11,7 @@ use bailiwick_types::{ClusterId, Digest, KeyId, Name, Role, SessionId, ShardId, 
 use crate::payloads::CertificatePlan;
 
 /// A draft that did not become a certificate is forgotten after this long.
-pub(crate) const DRAFT_LIFETIME: std::time::Duration =
-    std::time::Duration::from_secs(7 * 24 * 60 * 60);
+pub(crate) const DRAFT_LIFETIME: std::time::Duration = std::time::Duration::from_hours(7 * 24);
 
 /// A shard's identity, settings and counters.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -26,7 +26,7 @@ return fetch(document.querySelector(arguments[1]).href + '?language=' + argument
 
 /// Returns the day of the records.
 fn yesterday() -> String {
-    let instant = bailiwick_client::now().minus(Duration::from_secs(24 * 3600));
+    let instant = bailiwick_client::now().minus(Duration::from_hours(24));
     instant.to_string()[..10].to_owned()
 }
 

@@ -27,7 +27,7 @@ impl Story<'_> {
         let [profile, accounts] =
             [cluster.layout.profile(INTAKE), accounts].map(|path| path.display().to_string());
         let now = bailiwick_client::now();
-        let from = now.minus(Duration::from_secs(7200));
+        let from = now.minus(Duration::from_hours(2));
         let until = now;
         let command = format!(
             "retraction enter --stored-from {from} --stored-until {until} --jurisdiction FR"

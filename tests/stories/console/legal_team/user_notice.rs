@@ -92,7 +92,7 @@ impl Story<'_> {
         let first = notices(backend).await?;
         ensure!(first[0]["account"] == ACCOUNT, "{first}");
 
-        let day = bailiwick_client::now().plus(Duration::from_secs(90 * 86_400));
+        let day = bailiwick_client::now().plus(Duration::from_hours(90 * 24));
         let extension = json!({"until": day.to_string()[..10], "basis": "TJ Paris, 26/0808-2"});
         self.send(extension, EXTEND).await?;
         self.is_in(STATE, "Still secret").await?;

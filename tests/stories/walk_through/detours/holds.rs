@@ -63,7 +63,7 @@ pub(super) async fn extended_and_released(cluster: &Running) -> anyhow::Result<(
     let extend = format!("hold extend {hold} --days 5");
     let extended = case.types("ben", &extend).await?;
     let before = Timestamp::parse_rfc3339(&field(&active, "until")?)?;
-    let after = before.plus(Duration::from_secs(5 * 86_400));
+    let after = before.plus(Duration::from_hours(5 * 24));
     ensure!(extended["until"] == after.to_string(), "{extended}");
 
     // It is too late to refuse or cancel it, and both commands say what to do instead.

@@ -257,7 +257,7 @@ fn publishing_is_off_until_the_settings_give_a_valid_limit() {
 
     turn_on(&mut counsel, "36h");
     let bundle = counsel.publish_bundle();
-    let limit = Duration::from_secs(36 * 3600);
+    let limit = Duration::from_hours(36);
     assert_eq!(bundle.confirmation_limit(), Some(limit));
 
     // A new administrator rebuilds the settings from the bundle.

@@ -22,7 +22,7 @@ use crate::tags::SignatureTag;
 use crate::theft::Theft;
 
 /// The largest difference between the time of signing and the log time at which a command applies.
-pub const VALID_FOR: Duration = Duration::from_secs(10 * 60);
+pub const VALID_FOR: Duration = Duration::from_mins(10);
 
 /// The content of a command that needs a signature.
 #[derive(Clone, Debug, PartialEq, Eq)]

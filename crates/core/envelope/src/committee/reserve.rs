@@ -24,7 +24,7 @@ use crate::tags::{SignatureTag, sha256};
 use crate::{canonical_fields, canonical_serde};
 
 /// How far ahead a member's reserve reaches at least.
-pub const RESERVE_AHEAD: Duration = Duration::from_secs(120 * 86_400);
+pub const RESERVE_AHEAD: Duration = Duration::from_hours(120 * 24);
 /// The maximum number of runs in a reserve. Daily periods need six, and lasting periods three more.
 pub const RESERVE_RUNS: usize = 12;
 /// The number of daily periods in a run.

@@ -31,7 +31,7 @@ pub use crate::committee::roster_error::{NotInForce, RosterError};
 
 /// The delay between logging an update and its coming into force. It gives other members time to
 /// notice the update and freeze the jurisdiction.
-pub const ROSTER_DELAY: Duration = Duration::from_secs(24 * 60 * 60);
+pub const ROSTER_DELAY: Duration = Duration::from_hours(24);
 /// The maximum number of updates to one certificate. A lasting certificate needs one for every
 /// replacement of an approver, and this allows replacing all 14 every year for 70 years.
 pub const ROSTER_UPDATES: usize = 1024;

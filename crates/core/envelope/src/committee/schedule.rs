@@ -23,18 +23,18 @@ use crate::certificate::{CertificateBody, Period};
 use crate::proposal::RetentionTerms;
 
 /// One day.
-pub const DAY: Duration = Duration::from_secs(86_400);
+pub const DAY: Duration = Duration::from_hours(24);
 /// One week.
-pub const WEEK: Duration = Duration::from_secs(7 * 86_400);
+pub const WEEK: Duration = Duration::from_hours(7 * 24);
 /// The longest maximum retention for which key periods last a day: three months.
-pub const DAILY_RETENTION: Duration = Duration::from_secs(92 * 86_400);
+pub const DAILY_RETENTION: Duration = Duration::from_hours(92 * 24);
 /// The longest retention that a policy may set: ten years, including leap days.
-pub const RETENTION_CEILING: Duration = Duration::from_secs(3653 * 86_400);
+pub const RETENTION_CEILING: Duration = Duration::from_hours(3653 * 24);
 
 /// The furthest in advance that approvers sign for a key period: a year and a month.
-pub const AHEAD: Duration = Duration::from_secs(396 * 86_400);
+pub const AHEAD: Duration = Duration::from_hours(396 * 24);
 /// The length of a lasting period: thirteen weeks.
-pub const LASTING_PERIOD: Duration = Duration::from_secs(91 * 86_400);
+pub const LASTING_PERIOD: Duration = Duration::from_hours(91 * 24);
 /// The `erase_by` that marks a lasting period: 9999-12-31T00:00:00Z.
 pub const LASTING: Timestamp = Timestamp(253_402_214_400_000_000);
 

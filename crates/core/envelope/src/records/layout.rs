@@ -20,7 +20,7 @@ use crate::tags::{HashTag, hash};
 
 /// The time between a growth and the first address that its partitions accept. Edges learn of it
 /// meanwhile, and no deletion that was sent without the new partitions covers so late an address.
-pub const NOTICE: Duration = Duration::from_secs(30 * 60);
+pub const NOTICE: Duration = Duration::from_mins(30);
 
 /// Every number of partitions that a jurisdiction has had.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

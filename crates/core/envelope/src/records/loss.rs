@@ -9,7 +9,7 @@ use bailiwick_types::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// How far a record's minute may be ahead of the log time, because the backends' clocks differ.
-pub const MINUTE_LEAD: Duration = Duration::from_secs(10 * 60);
+pub const MINUTE_LEAD: Duration = Duration::from_mins(10);
 
 /// A span of log time whose writes a group may have lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

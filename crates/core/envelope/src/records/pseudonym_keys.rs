@@ -20,7 +20,7 @@ pub use crate::compat::salt_marks::{mark, marked_keys};
 /// then still has room for 16 accounts.
 pub const KEYS: u16 = 16;
 /// The least time between the moment that the vaults schedule a key and its start.
-pub const NOTICE: Duration = Duration::from_secs(15 * 60);
+pub const NOTICE: Duration = Duration::from_mins(15);
 
 /// A later key, as an approver's list of signers names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

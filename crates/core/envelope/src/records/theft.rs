@@ -19,7 +19,7 @@ use crate::header::HeaderBody;
 use crate::people::TrustedOperator;
 
 /// How long after a declaration an edge may still accept a stolen backend's records.
-const EDGES_LEARN_WITHIN: Duration = Duration::from_secs(60);
+const EDGES_LEARN_WITHIN: Duration = Duration::from_mins(1);
 
 /// The kind of service that was stolen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -26,7 +26,7 @@ use crate::tags::{HashTag, SignatureTag, hash};
 use crate::{canonical_fields, canonical_serde};
 
 /// The longest time that a single decision can give a hold: one year.
-pub const HOLD_LIFETIME: std::time::Duration = std::time::Duration::from_secs(366 * 86_400);
+pub const HOLD_LIFETIME: std::time::Duration = std::time::Duration::from_hours(366 * 24);
 
 /// The terms of a hold: which records to protect from deletion, for how long, and at whose request.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -22,7 +22,7 @@ use crate::tags::{HashTag, hash};
 
 /// How long a retraction waits for its reviewers, and how long its records then stay stored. A
 /// signature for its undoing waits as long for the second one.
-pub const RETRACTION_DELAY: Duration = Duration::from_secs(7 * 86_400);
+pub const RETRACTION_DELAY: Duration = Duration::from_hours(7 * 24);
 /// The most pseudonyms that one retraction can name. They take 64 KiB.
 pub const RETRACTED_ACCOUNTS: usize = 4096;
 /// The most retractions in one message.

@@ -156,7 +156,7 @@ fn a_check_counts_only_as_its_approver_signed_it_for_this_jurisdiction() {
 #[test]
 fn a_check_counts_for_five_minutes() {
     for (age, expected, margin) in [
-        (Duration::from_secs(300), vec![], (1, 1)),
+        (Duration::from_mins(5), vec![], (1, 1)),
         (
             Duration::from_micros(300_000_001),
             vec![("l1", MemberState::Unknown)],

@@ -13,9 +13,9 @@ const FEW_KEYS: &str = "FR has keys for less than 5 days: run `bailiwick key rot
 #[test]
 fn keys_are_a_problem_in_their_last_five_days_and_store_records_until_they_end() {
     for (left, days, problems, stores) in [
-        (Duration::from_secs(432_000), 5, &[][..], true),
+        (Duration::from_hours(5 * 24), 5, &[][..], true),
         (Duration::from_secs(431_999), 4, &[FEW_KEYS], true),
-        (Duration::from_secs(86_400), 1, &[FEW_KEYS], true),
+        (Duration::from_hours(24), 1, &[FEW_KEYS], true),
         (Duration::from_secs(86_399), 0, &[FEW_KEYS], true),
         (Duration::from_micros(1), 0, &[FEW_KEYS], true),
         (Duration::ZERO, 0, &[FEW_KEYS], false),

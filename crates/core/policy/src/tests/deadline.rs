@@ -44,10 +44,10 @@ fn an_emergency_is_decided_sooner_and_validated_afterwards() {
 #[test]
 fn the_enforcing_authority_has_its_window() {
     let routine = deadlines(DataCategory::Traffic, Priority::Routine, true).unwrap();
-    let window = Some(Duration::from_secs(240 * 3600));
+    let window = Some(Duration::from_hours(10 * 24));
     assert_eq!((routine.window, routine.objection), (window, None));
     let urgent = deadlines(DataCategory::Traffic, Priority::Emergency, true).unwrap();
-    let objection = Some(Duration::from_secs(96 * 3600));
+    let objection = Some(Duration::from_hours(4 * 24));
     assert_eq!((urgent.window, urgent.objection), (None, objection));
     assert_eq!((urgent.decide_by, urgent.validate_by), (hours(8), None));
 }

@@ -22,7 +22,7 @@ use crate::facts::LeafPlace;
 use crate::subjects::SubjectRefusal;
 
 /// How far the clerk's clock may be ahead of the log time.
-const CLOCK_LEAD: Duration = Duration::from_secs(60);
+const CLOCK_LEAD: Duration = Duration::from_mins(1);
 
 /// The minute that a request opens of each account, under all of the account's pseudonyms. It is
 /// empty unless the request asks for the last address.

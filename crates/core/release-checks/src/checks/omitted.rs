@@ -54,7 +54,7 @@ const IN_FLIGHT: Duration = Duration::from_secs(90);
 /// it to restart. After that, the majority of vaults decides. The same time is added for every
 /// [`RECORDS_SHOWN_PER_MINUTE`] records in the logged selection, so the largest gets eleven
 /// minutes.
-const SHOWING: Duration = Duration::from_secs(60);
+const SHOWING: Duration = Duration::from_mins(1);
 /// The number of records that a vault must show in each further `SHOWING`. With a 20 KB session
 /// header for each record, this is 3 MB a second.
 const RECORDS_SHOWN_PER_MINUTE: usize = 10_000;

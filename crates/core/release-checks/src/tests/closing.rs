@@ -21,7 +21,7 @@ use crate::key_lifecycle::KeyLifecycle;
 use crate::refusal::ReleaseRefusal;
 use crate::trust::Seat;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 /// Returns the closing of a period whose keys are still needed by the holds or requests in
 /// `hold_ids`.

@@ -102,7 +102,7 @@ fn two_that_lie(after: Duration) -> (World, Case) {
 /// because the record that it shows is signed by an edge and cannot be invented.
 #[test]
 fn one_voter_that_has_the_record_outweighs_two_that_lie() {
-    let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+    let (mut world, logged) = two_that_lie(Duration::from_mins(2));
     let refused = world
         .run_checks(&logged, seat(Role::Workflow, 1))
         .unwrap_err();
@@ -148,7 +148,7 @@ fn substituted_record_does_not_hide_an_omission() {
     world.write(&[(1, 0, minute); 40]);
     world.blocks = [first, std::mem::take(&mut world.blocks)].concat();
     trust_also(&mut world, "vault-3", 33);
-    world.now = NOON.plus(Duration::from_secs(120));
+    world.now = NOON.plus(Duration::from_mins(2));
 
     let request = world.request(1);
     let without = |places: [(u16, u16); 2]| {
@@ -180,11 +180,11 @@ fn substituted_record_does_not_hide_an_omission() {
 /// counts.
 #[test]
 fn a_voter_has_a_minute_to_show_its_list() {
-    let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+    let (mut world, logged) = two_that_lie(Duration::from_mins(2));
     let mut listed = world.listed_records(&logged);
     let page = world.second_vault_page.clone().unwrap();
     let last = Duration::from_secs(59);
-    let late = Duration::from_secs(60);
+    let late = Duration::from_mins(1);
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
 
     let first = EvidencePage {
@@ -231,11 +231,11 @@ fn sign_again(world: &mut World, change: fn(&mut HeaderBody), label_edge: &str) 
 #[test]
 fn legitimately_missing_record_does_not_block_the_release() {
     // The record was sealed just before the list was frozen, so it may have arrived just after.
-    let (mut world, logged) = two_that_lie(Duration::from_secs(60));
+    let (mut world, logged) = two_that_lie(Duration::from_mins(1));
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 
     // The record's key period is closed, so honest vaults have deleted its records.
-    let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+    let (mut world, logged) = two_that_lie(Duration::from_mins(2));
     let kid = world.certificate.kid(0).unwrap();
     world.log_leaf(LeafContent::PeriodClosed(PeriodClosed {
         kid,
@@ -253,7 +253,7 @@ fn legitimately_missing_record_does_not_block_the_release() {
     world.write(&[(1, 0, minute)]);
     world.blocks = [first, std::mem::take(&mut world.blocks)].concat();
     trust_also(&mut world, "vault-3", 33);
-    world.now = NOON.plus(Duration::from_secs(120));
+    world.now = NOON.plus(Duration::from_mins(2));
 
     let request = world.request(1);
     let both = world.find(&request);
@@ -270,7 +270,7 @@ fn legitimately_missing_record_does_not_block_the_release() {
     // of a period that has just ended.
     let mut world = World::new();
     trust_also(&mut world, "vault-3", 33);
-    world.now = NOON.plus(Duration::from_secs(120));
+    world.now = NOON.plus(Duration::from_mins(2));
 
     let request = world.request(1);
     let logged = world.find(&request);
@@ -380,7 +380,7 @@ fn comparisons_of_another_list_do_not_count_for_the_same_request() {
 
 #[test]
 fn a_record_omitted_from_one_request_does_not_block_another() {
-    let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+    let (mut world, logged) = two_that_lie(Duration::from_mins(2));
     let page = world.second_vault_page.clone();
     let comparison = world
         .listed_records(&logged)
@@ -422,7 +422,7 @@ fn a_record_may_take_less_than_ninety_seconds_to_reach_the_vaults() {
 #[test]
 fn a_record_that_does_not_belong_in_the_partition_is_not_omitted() {
     let is_omitted = |change: fn(&mut HeaderBody), label_edge: &str| {
-        let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+        let (mut world, logged) = two_that_lie(Duration::from_mins(2));
         let mut listed = world.listed_records(&logged);
         sign_again(&mut world, change, label_edge);
 
@@ -461,7 +461,7 @@ fn a_voter_has_a_further_minute_to_show_ten_thousand_records() {
 
     let mut listed = world.listed_records(&case);
     let last = Duration::from_secs(119);
-    let late = Duration::from_secs(120);
+    let late = Duration::from_mins(2);
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
     assert_eq!(listed.compare(None, late), ListComparison::TimedOut);
 }

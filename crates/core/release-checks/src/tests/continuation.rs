@@ -132,7 +132,7 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     let refusal = world.release_logged(&approvable).expect_err("not logged");
     assert!(matches!(refusal, ReleaseRefusal::Logged(_)), "{refusal:?}");
 
-    world.now = NOON.plus(Duration::from_secs(43_200) + STAMP_LEAD);
+    world.now = NOON.plus(Duration::from_hours(12) + STAMP_LEAD);
     assert!(world.approvable(&again, seat).is_ok());
 }
 

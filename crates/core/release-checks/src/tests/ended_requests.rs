@@ -16,7 +16,7 @@ use crate::earlier_requests::{EarlierRequests, Endings};
 use crate::facts::LogFacts;
 use crate::refusal::ReleaseRefusal;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// The number of days after its last leaf for which a request is certainly remembered. After
 /// `FORGOTTEN` days it is certainly forgotten.
 const REMEMBERED: u32 = 773;

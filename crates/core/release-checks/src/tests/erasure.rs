@@ -24,7 +24,7 @@ use crate::key_lifecycle::KeyLifecycle;
 use crate::keys::{DraftKeys, KeysError, MemberKeys};
 use crate::release::ReleaseError;
 
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 fn key_lifecycle(world: &World, leaves: &[OpenedLeaf]) -> KeyLifecycle {
     let mut lifecycle =

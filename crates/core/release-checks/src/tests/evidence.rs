@@ -293,7 +293,7 @@ fn keys_due_for_erasure_release_nothing() {
     let mut world = World::new();
     let erase_by = world.certificate.body().periods[0].erase_by;
     let mut request = world.request(1);
-    request.not_after = erase_by.plus(std::time::Duration::from_secs(60));
+    request.not_after = erase_by.plus(std::time::Duration::from_mins(1));
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     world.now = erase_by;

@@ -27,7 +27,7 @@ use crate::held::{HeldRecords, HeldRefusal, LoggedHold};
 use crate::key_lifecycle::KeyLifecycle;
 use crate::release::{ApprovableRelease, ReleaseError, StoredMaterial};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 fn key_lifecycle(world: &World) -> KeyLifecycle {
     let mut lifecycle = KeyLifecycle::for_member(world.members[0].keys.identity());

@@ -35,7 +35,7 @@ pub(super) fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
         category: Category::Ip,
         from: Minute(0),
         to: Minute(NOON.minute().0 - 10),
-        until: NOON.plus(Duration::from_secs(86_400)),
+        until: NOON.plus(Duration::from_hours(24)),
         records: records.len() as u64,
         depth: 0,
         root: Digest::default(),

@@ -207,7 +207,7 @@ fn a_backdated_certificate_does_not_shorten_the_delay() {
 /// A later reviewer who signs with a passkey has two waits, and the approver names the longer one.
 #[test]
 fn a_later_reviewers_passkey_also_waits_for_the_second_look() {
-    let second_look = Duration::from_secs(600);
+    let second_look = Duration::from_mins(10);
     let until = NOON.plus(DAY + second_look);
     let later = until.plus(SECOND);
 

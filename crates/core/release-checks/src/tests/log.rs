@@ -138,7 +138,7 @@ fn a_checkpoint_is_as_old_as_its_oldest_counted_cosignature() {
     let mut world = World::new();
     let seats = all_seats(&world);
     let mut signed = world.checkpoint_cosigned_by(&seats[1..4], NOON);
-    let earlier = NOON.minus(Duration::from_secs(60));
+    let earlier = NOON.minus(Duration::from_mins(1));
     let keys = &world.member(seats[4]).keys;
     let line = persist(world.follower.clone()).cosign(keys, earlier);
     signed.add_signature(line.unwrap()).unwrap();

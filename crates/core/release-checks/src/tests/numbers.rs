@@ -40,7 +40,7 @@ fn world() -> World {
     ];
     world.write(&records.map(|(kind, before)| (1, kind, minute_before_noon(before).0)));
     // By now the records have reached every honest vault.
-    world.now = NOON.plus(Duration::from_secs(120));
+    world.now = NOON.plus(Duration::from_mins(2));
     world
 }
 
@@ -190,7 +190,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             category: Category::Phone,
             from: Minute(0),
             to: minute_before_noon(1000),
-            until: NOON.plus(Duration::from_secs(86_400)),
+            until: NOON.plus(Duration::from_hours(24)),
             records: 2,
             depth: 0,
             root: Digest::default(),

@@ -23,7 +23,7 @@ use crate::release::{ApprovableRelease, MismatchError, ReleaseError, ReleaseOrde
 
 const W1: (Role, u8) = (Role::Workflow, 1);
 /// The time from `NOON` until midnight.
-const MIDNIGHT: Duration = Duration::from_secs(43_200);
+const MIDNIGHT: Duration = Duration::from_hours(12);
 
 fn selected_records(world: &World, case: &Case) -> Vec<SelectedRecord> {
     let kid = world.certificate.kid(0).unwrap();

@@ -91,7 +91,7 @@ impl Story {
     fn passes_a_third_vault(self) -> bool {
         let mut world = self.begin();
         trust_also(&mut world, "vault-3", 33);
-        world.now = NOON.plus(Duration::from_secs(120));
+        world.now = NOON.plus(Duration::from_mins(2));
         let whole = world.find(&world.request(1));
         let lacking = without_an_address(&mut world);
         Self::log(&mut world, self.logged_after);

@@ -15,7 +15,7 @@ use crate::checks::{FrozenRefusal, ReleaseLoggedRefusal, RequestRefusal};
 use crate::sealed::SealedRelease;
 use crate::trust::Seat;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 /// A released request that expires after ten days.
 struct Story {

@@ -18,7 +18,7 @@ use crate::refusal::ReleaseRefusal;
 use crate::trust::Seat;
 
 /// The default wait after a signature by passkey, when the trust file sets none.
-const WAIT: Duration = Duration::from_secs(600);
+const WAIT: Duration = Duration::from_mins(10);
 
 /// Returns the seat whose reviewer signs with the passkey.
 fn passkey_seat() -> Seat {

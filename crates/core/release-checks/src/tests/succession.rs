@@ -26,7 +26,7 @@ use crate::resupply::OldSession;
 use crate::succession::{SeenUpdates, SuccessionRefusal};
 use crate::trust::{JurisdictionTrust, Seat};
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 fn reviewer(person: &str) -> TrustedReviewer {
     TrustedReviewer {

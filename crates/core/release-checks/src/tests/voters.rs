@@ -89,7 +89,7 @@ fn a_trust_file_without_voters_follows_nobody() {
 #[test]
 fn a_leaf_dated_into_the_future_counts_as_logged_now() {
     let mut world = World::new();
-    world.now = NOON.plus(Duration::from_secs(3600));
+    world.now = NOON.plus(Duration::from_hours(1));
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
 
@@ -106,7 +106,7 @@ fn a_leaf_dated_into_the_future_counts_as_logged_now() {
 
     // The log's timestamps stand still until the clocks catch up, while this approver's log time
     // keeps advancing.
-    let later = NOON.plus(Duration::from_secs(60));
+    let later = NOON.plus(Duration::from_mins(1));
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
 
     let signed = world.leader_checkpoint(&world.leaves);

@@ -170,7 +170,7 @@ fn session_parameters<'a>(
         edge: name("edge-1"),
         edge_key,
         now: NOON,
-        lifetime: Duration::from_secs(600),
+        lifetime: Duration::from_mins(10),
         max_block: 16,
     }
 }
@@ -325,7 +325,7 @@ impl World {
                 certificate: Digest([6; 32]),
             },
             cap: 5000,
-            not_after: NOON.plus(Duration::from_secs(86_400)),
+            not_after: NOON.plus(Duration::from_hours(24)),
             forum_policy: digest,
             custody_policy: digest,
             generation: 1,

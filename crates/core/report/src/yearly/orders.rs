@@ -12,9 +12,9 @@ use bailiwick_types::{Digest, Jurisdiction, Name, RequestState, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// An automatic acknowledgement within this time counts as immediate (Annex II, 1.2.2).
-const IMMEDIATE: Duration = Duration::from_secs(3600);
+const IMMEDIATE: Duration = Duration::from_hours(1);
 /// The longest time between two parts of an order that one command enters.
-const ONE_ENTRY: Duration = Duration::from_secs(60);
+const ONE_ENTRY: Duration = Duration::from_mins(1);
 
 /// The facts about one request. They name no user, authority or reference.
 ///

@@ -544,7 +544,7 @@ fn erasure_waits_for_capsules() {
     let world = World::with_thresholds((2, 3), (3, 5));
     let thresholds = [(2, 3), (3, 5)].map(|(t, n)| Threshold::new(t, n).unwrap());
     let erase_by = world.certificate.body().periods[0].erase_by;
-    let grace = Duration::from_secs(3600);
+    let grace = Duration::from_hours(1);
     let decide = |kept: &[[u8; 2]], after: Duration| {
         let cover = |kept: &[u8; 2]| HoldCoverage {
             hold: HoldId([1; 32]),

@@ -579,7 +579,7 @@ fn resupply_before_delay_refused() {
     let (header, _) = world.session();
     let (roster, new, id) = replace_member(&mut world, Departure::Stolen);
     let since = world.now.plus(ROSTER_DELAY);
-    assert_eq!(ROSTER_DELAY, Duration::from_secs(24 * 3600));
+    assert_eq!(ROSTER_DELAY, Duration::from_hours(24));
 
     for early in [world.now, since.minus(Duration::from_micros(1))] {
         let refused = roster.in_force(&id, early).map(|_| ());

@@ -115,7 +115,7 @@ pub fn deal(
         edge,
         nonce,
         opened_at: world.now,
-        expires_at: world.now.plus(std::time::Duration::from_secs(600)),
+        expires_at: world.now.plus(std::time::Duration::from_mins(10)),
         max_block: 16,
         commitments: keys.iter().map(commitment).collect(),
     };

@@ -38,7 +38,7 @@ pub use bailiwick_testkit::parties::{france, slot};
 /// The start of the first key period: 2026-11-24T00:00:00Z.
 pub const START: Timestamp = Timestamp(1_795_478_400_000_000);
 /// One day.
-pub const DAY: Duration = Duration::from_secs(86_400);
+pub const DAY: Duration = Duration::from_hours(24);
 
 /// A deterministic random number generator: SHA-256 in counter mode. It gives the same bytes on
 /// every machine and version, and records its output.
@@ -193,7 +193,7 @@ impl World {
             edge_key: signing_key(&mut rng),
             recipient: DecapsulationKey::generate(&mut rng).0,
             request: RequestId([9; 32]),
-            now: START.plus(Duration::from_secs(3600)),
+            now: START.plus(Duration::from_hours(1)),
             rng,
         }
     }
@@ -207,7 +207,7 @@ impl World {
             edge: "edge-1".parse().unwrap(),
             edge_key: &self.edge_key,
             now: self.now,
-            lifetime: Duration::from_secs(600),
+            lifetime: Duration::from_mins(10),
             max_block: 16,
         }
     }

@@ -21,7 +21,7 @@ use super::leader_connection::LeaderConnection;
 const RETRY: Duration = Duration::from_secs(2);
 /// The delay before sending this approver's list of signers for the root again after the vaults
 /// have rejected it, for example because this approver does not have its slot yet.
-const RETRY_REJECTED: Duration = Duration::from_secs(10 * 60);
+const RETRY_REJECTED: Duration = Duration::from_mins(10);
 
 /// The last attempt to send the current leader this approver's list of signers for the root.
 #[derive(Default)]

@@ -31,7 +31,7 @@ use crate::release::evidence::evidence_page;
 /// The timeout for a voter's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
 /// How long to cache the addresses of a group's voters, and to remember that a voter timed out.
-const REMEMBERED: Duration = Duration::from_secs(60);
+const REMEMBERED: Duration = Duration::from_mins(1);
 /// The delay before asking a voter again for a page of its selection, after it failed to answer.
 const AGAIN: Duration = Duration::from_millis(500);
 

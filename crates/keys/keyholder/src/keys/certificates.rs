@@ -35,7 +35,7 @@ use crate::follow::member::Member;
 const UNFINISHED_DRAFTS: usize = 64;
 /// The age after which a draft can no longer become a certificate. Vaults forget a draft after a
 /// week.
-const DRAFT_LIFETIME: Duration = Duration::from_secs(8 * 24 * 3600);
+const DRAFT_LIFETIME: Duration = Duration::from_hours(8 * 24);
 
 /// A jurisdiction's verified key certificates, and the state of this approver's keys for them.
 pub(crate) struct Certificates {

@@ -25,10 +25,10 @@ const CHECK_PERIOD: Duration = Duration::from_secs(45);
 /// With very many keys, the pause is instead this many times as long as the last check.
 const PAUSE_FACTOR: u32 = 20;
 /// How long a result is still reported after the next check was due. That check then hangs.
-const OVERDUE_LIMIT: Duration = Duration::from_secs(5 * 60);
+const OVERDUE_LIMIT: Duration = Duration::from_mins(5);
 /// How long after its start a successor may need to learn from the leader that it has all its
 /// parts.
-const CATCH_UP_TIME: Duration = Duration::from_secs(120);
+const CATCH_UP_TIME: Duration = Duration::from_mins(2);
 
 /// This approver's place in a key certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

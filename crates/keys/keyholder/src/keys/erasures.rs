@@ -43,10 +43,10 @@ use crate::release::releases::Releases;
 pub(crate) const CONFIRM_AGAIN: Duration = Duration::from_secs(5);
 /// How long an approver may postpone destroying a period's keys while it tries to make its own
 /// capsules of the held records.
-const MAX_CAPSULE_WAIT: Duration = Duration::from_secs(15 * 60);
+const MAX_CAPSULE_WAIT: Duration = Duration::from_mins(15);
 /// The delay before searching again for the certificate of a key period that was not in the key
 /// store.
-const LOOK_AGAIN: Duration = Duration::from_secs(600);
+const LOOK_AGAIN: Duration = Duration::from_mins(10);
 
 /// The in-memory state of key destruction. It avoids repeating lookups, attempts and warnings.
 #[derive(Default)]

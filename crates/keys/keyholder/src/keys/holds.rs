@@ -37,7 +37,7 @@ use crate::release::releases::Releases;
 
 /// The delay before another attempt to make capsules, if the log does not yet show this approver's
 /// signed confirmation that it keeps them.
-pub(super) const CAPSULES_AGAIN: Duration = Duration::from_secs(60);
+pub(super) const CAPSULES_AGAIN: Duration = Duration::from_mins(1);
 
 /// The reason why an approver could not make capsules of a hold's records. The period's keys are
 /// kept in the meantime.

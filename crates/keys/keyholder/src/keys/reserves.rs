@@ -27,7 +27,7 @@ use crate::follow::member::Member;
 
 /// The time after which the reserve is compared with the vaults' copy again, which a restore may
 /// have set back.
-const COMPARE_AGAIN: Duration = Duration::from_secs(3600);
+const COMPARE_AGAIN: Duration = Duration::from_hours(1);
 /// The delay after a failed attempt.
 const TRY_AGAIN: Duration = Duration::from_secs(10);
 

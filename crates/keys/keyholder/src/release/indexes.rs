@@ -21,7 +21,7 @@ use crate::follow::leader_connection::LeaderConnection;
 
 /// How long the leader may refuse to show an index before that counts as a failure. The index may
 /// have just expired, or this approver may not have folded an erasure yet.
-const SHOWING: Duration = Duration::from_secs(60);
+const SHOWING: Duration = Duration::from_mins(1);
 
 impl Releases {
     /// Fetches the index entries for the request's subjects from the leader, and checks that the

@@ -402,7 +402,7 @@ mod tests {
 
         let [silent, quick] = [1, 2].map(|number| RequestId([number; 32]));
         let mut releases = BTreeMap::from([
-            (silent, ask(Duration::from_secs(600))),
+            (silent, ask(Duration::from_mins(10))),
             (quick, ask(Duration::ZERO)),
         ]);
         let (request, answers) = next_inputs(&mut releases).await;

@@ -143,7 +143,7 @@ fn passkey_decision_can_be_taken_back() {
     let own_decision_of =
         |view: &RequestView, person: &str| own_decision(view, &trust, seat(1), &name(person), None);
     let decision = own_decision_of(&view, "anna").expect("it is hers");
-    let until = now.plus(Duration::from_secs(600));
+    let until = now.plus(Duration::from_mins(10));
     assert_eq!(decision.decision, "approve");
     assert_eq!(decision.counts_from, Some(until.into()));
     assert_eq!(own_decision_of(&view, "ben"), None);

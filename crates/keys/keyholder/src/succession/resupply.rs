@@ -37,7 +37,7 @@ const RETRY: Duration = Duration::from_secs(2);
 /// How often a successor checks for more old sessions. They can still appear, because an edge that
 /// has not heard of the change keeps sealing to the predecessor for a while. It is also how often
 /// the approver checks whether an update's one-day wait is over by its own clock.
-const LOOK_AGAIN: Duration = Duration::from_secs(60);
+const LOOK_AGAIN: Duration = Duration::from_mins(1);
 /// The number of sessions between two progress messages of a successor.
 const PROGRESS_LOG_INTERVAL: u64 = 10_000;
 

@@ -27,7 +27,7 @@ use crate::Approver;
 use crate::config::ApproverConfig;
 
 /// The time after which a request is ignored, so that a forgotten one does nothing.
-pub const REQUEST_LIFETIME: Duration = Duration::from_secs(60);
+pub const REQUEST_LIFETIME: Duration = Duration::from_mins(1);
 /// The file in the data folder that holds the last request's id and, after a space, any error.
 pub const REPLY_FILE: &str = "rescue-reply";
 const ROOT: u32 = 0;

@@ -27,9 +27,9 @@ const START_TIMEOUT: Duration = Duration::from_secs(20);
 const PAUSE: Duration = Duration::from_millis(200);
 /// How long to wait for the first byte. The node writes its whole snapshot before it sends any of
 /// it.
-const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+const FIRST_BYTE_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long to wait between two messages.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The reason that a snapshot download failed.
 #[derive(Debug, thiserror::Error)]

@@ -16,7 +16,7 @@ use crate::cluster::{CallFailure, Cluster};
 /// How far the log time may be ahead of the edge's clock and still be adopted. The time decides a
 /// session's key period. Without a limit, a lying vault could get records sealed under a later
 /// period, whose keys are destroyed later.
-const MAX_LOG_TIME_LEAD: Duration = Duration::from_secs(86_400);
+const MAX_LOG_TIME_LEAD: Duration = Duration::from_hours(24);
 
 /// The latest log time that a shard has reported, in microseconds.
 #[derive(Debug, Default)]
@@ -59,7 +59,7 @@ mod tests {
             stamp
         };
         report(2 * 86_400);
-        assert!(log_time.now() < crate::now().plus(Duration::from_secs(60)));
+        assert!(log_time.now() < crate::now().plus(Duration::from_mins(1)));
         let stamp = report(3600);
         assert_eq!(log_time.now(), stamp);
         report(60);

@@ -39,7 +39,7 @@ use crate::trust::TrustFile;
 /// The longest time that one call waits for more partials.
 const WAIT: Duration = Duration::from_secs(1);
 /// How long verified key certificates are cached before the cluster is asked again.
-const CERTIFICATES_CACHED_FOR: Duration = Duration::from_secs(10 * 60);
+const CERTIFICATES_CACHED_FOR: Duration = Duration::from_mins(10);
 
 /// The reason that a request's records could not be opened.
 #[derive(Debug, thiserror::Error)]

@@ -22,7 +22,7 @@ use crate::trust::{JurisdictionTrust, TrustFile};
 /// The number of leaves in one page.
 const PAGE: u32 = 500;
 /// A checkpoint older than this is stale for an auditor.
-const MAX_CHECKPOINT_AGE: Duration = Duration::from_secs(24 * 60 * 60);
+const MAX_CHECKPOINT_AGE: Duration = Duration::from_hours(24);
 
 /// The number of attempts to read the end of a log under a single checkpoint.
 const ROUNDS: usize = 8;

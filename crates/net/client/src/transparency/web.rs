@@ -22,7 +22,7 @@ use tokio_rustls::TlsConnector;
 
 /// The timeouts for connecting, and for receiving a whole answer.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
+const ANSWER_TIMEOUT: Duration = Duration::from_mins(1);
 /// The usual locations of the system's bundle of certificate authorities. `SSL_CERT_FILE` takes
 /// precedence.
 const AUTHORITIES: [&str; 3] = [

@@ -14,7 +14,7 @@ use tokio::net::TcpListener;
 use crate::support::{Vault, World, answer, cluster, directory, france, slot};
 
 const SOON: Duration = Duration::from_secs(15);
-const AGE: Duration = Duration::from_secs(600);
+const AGE: Duration = Duration::from_mins(10);
 
 /// Starts a mock vault that answers each read of the log with `page`, which gets the read's
 /// zero-based number.
@@ -152,7 +152,7 @@ async fn a_checkpoint_counts_only_with_both_roles_quorums() {
     let old = now.minus(AGE + Duration::from_secs(2));
     assert_eq!(verify(&world.checkpoint_by(2, old, both.clone())), too_few);
 
-    let future = now.plus(Duration::from_secs(60));
+    let future = now.plus(Duration::from_mins(1));
     assert_eq!(verify(&world.checkpoint_by(2, future, both)), too_few);
 
     // Changing the checkpoint's size invalidates the signatures.

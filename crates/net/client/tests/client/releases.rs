@@ -62,7 +62,7 @@ pub(crate) fn view() -> RequestView {
             certificate: Digest([0; 32]),
         },
         cap: 10,
-        not_after: bailiwick_client::now().plus(Duration::from_secs(3600)),
+        not_after: bailiwick_client::now().plus(Duration::from_hours(1)),
         forum_policy: Digest([0; 32]),
         custody_policy: Digest([0; 32]),
         generation: 1,

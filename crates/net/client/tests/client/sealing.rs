@@ -99,7 +99,7 @@ pub(crate) fn record(number: u16) -> RecordToSeal {
         subject: SubjectPseudonym([2; 16]),
         plaintext: Plaintext::Phone(PhoneRecord {
             digits: "33612345678".to_owned(),
-            confirmed_at: bailiwick_client::now().minus(Duration::from_secs(60)),
+            confirmed_at: bailiwick_client::now().minus(Duration::from_mins(1)),
         }),
     }
 }
@@ -109,7 +109,7 @@ pub(crate) fn identity(world: &World, high_water: Arc<dyn HighWater>) -> Arc<Sea
         edge: name("edge-1"),
         key: SigningKey::from_bytes(&[42; 32]),
         trust: world.trust(),
-        session_lifetime: Duration::from_secs(600),
+        session_lifetime: Duration::from_mins(10),
         high_water,
     })
 }
@@ -211,7 +211,7 @@ async fn an_abandoned_call_does_not_wait_for_its_blocks_deadline() {
         Err(Refusal::Unknown)
     })
     .await;
-    let sealing = seal(&world, &leader, Duration::from_secs(600));
+    let sealing = seal(&world, &leader, Duration::from_mins(10));
     let records = vec![PreparedRecord::new(home(), address(1), 1)];
     let abandoned = |_| until_asked(&leader.vault, Procedure::AppendBlocks, 1).boxed();
     let call = store_until(vec![&sealing], records, abandoned);
@@ -559,7 +559,7 @@ async fn an_edge_rejects_unverified_key_certificates() {
     let one_role: Vec<_> = everybody[..3].to_vec();
     let size = world.leaves.len();
 
-    let day = Duration::from_secs(24 * 60 * 60);
+    let day = Duration::from_hours(24);
 
     let mut swapped = World::new();
     let stranger = DecapsulationKey::from_bytes(&[251; 32]).encapsulation_key();

@@ -50,7 +50,7 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
                 let action = Action::ReportEndings(None, message.endings);
                 if signed.verify((log.origin, home()), &action).is_err() {
                     rejected("signature-invalid")
-                } else if log_time.since(signed.signed_at) > Duration::from_secs(600) {
+                } else if log_time.since(signed.signed_at) > Duration::from_mins(10) {
                     rejected("signature-expired")
                 } else {
                     answer(&Vec::<EndingReceipt>::new())
@@ -99,7 +99,7 @@ async fn an_ending_is_signed_at_once_until_the_log_changes() {
     assert_eq!(commands_for_an_ending(&vault, &edge).await, 1);
 
     // A wrong clock has moved the log time ahead, so the edge must read that time for each command.
-    log.lock().expect("not poisoned").lead = Duration::from_secs(3600);
+    log.lock().expect("not poisoned").lead = Duration::from_hours(1);
     assert_eq!(commands_for_an_ending(&vault, &edge).await, 3);
     assert_eq!(commands_for_an_ending(&vault, &edge).await, 2);
 }

@@ -40,7 +40,7 @@ use tokio::net::TcpListener;
 use tokio::time::Instant;
 
 pub(crate) const ORIGIN: &str = "bailiwick.example/fr";
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 pub(crate) fn name(text: &str) -> Name {
     text.parse().expect("a name")

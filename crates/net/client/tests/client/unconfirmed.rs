@@ -27,7 +27,7 @@ use crate::support::{
 /// The deadline of a call, which is also how long another voter may lag.
 const DEADLINE: Duration = Duration::from_secs(2);
 /// A timeout that only a failing test reaches.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 /// How long the edge pauses between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the edge waits for a voter's answer.

@@ -24,7 +24,7 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long responses in progress may take when a connection is closed gracefully.
 pub const LAST_ANSWERS: Duration = Duration::from_secs(10);
 /// The age at which a connection is closed, so that every peer must authenticate again.
-pub const MAX_CONNECTION_AGE: Duration = Duration::from_secs(60 * 60);
+pub const MAX_CONNECTION_AGE: Duration = Duration::from_hours(1);
 
 /// A request whose body has not been read yet.
 pub type Call = Request<Incoming>;

@@ -22,7 +22,7 @@ use crate::http::local::{ConsoleSection, serve_socket};
 /// How often a console sends its heartbeat.
 pub const HEARTBEAT_PERIOD: Duration = Duration::from_secs(5);
 /// A console counts as down after this long without a heartbeat.
-const SILENCE: Duration = Duration::from_secs(60);
+const SILENCE: Duration = Duration::from_mins(1);
 /// The empty file in the service's data folder that says that a console has been heard.
 const MARKER: &str = "console-heard";
 

@@ -20,7 +20,7 @@ use crate::config::{LogFormat, LogSection};
 /// A process that ends waits at most this long for its last lines to be written.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the health report keeps mentioning dropped log lines.
-const DROPS_REPORTED: Duration = Duration::from_secs(10 * 60);
+const DROPS_REPORTED: Duration = Duration::from_mins(10);
 
 type FilterHandle = reload::Handle<EnvFilter, Registry>;
 

@@ -19,7 +19,7 @@ use crate::{clock, files};
 
 const CONFIRMED_FILE: &str = "confirmed";
 /// How far in the future a saved time may be, as for the date of a revocation list.
-const CLOCK_TOLERANCE: Duration = Duration::from_secs(3600);
+const CLOCK_TOLERANCE: Duration = Duration::from_hours(1);
 
 /// The confirmation of this process's bundle, or `None` if it needs none.
 static IN_FORCE: Mutex<Option<Confirmation>> = Mutex::new(None);

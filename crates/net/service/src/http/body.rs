@@ -25,7 +25,7 @@ use super::body_budget::{BodyBudget, Share};
 use super::problem::Problem;
 
 /// The maximum time to receive a body.
-const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+const BODY_TIMEOUT: Duration = Duration::from_mins(1);
 /// The maximum number of bytes to read and discard so that the sender of an oversized body gets the
 /// error.
 const DISCARDED_BYTES: usize = 64 << 20;

@@ -18,7 +18,7 @@ use tokio_rustls::client::TlsStream;
 use super::*;
 
 const SOON: Duration = Duration::from_secs(20);
-const YEAR: Duration = Duration::from_secs(365 * 24 * 60 * 60);
+const YEAR: Duration = Duration::from_hours(365 * 24);
 
 /// A test certificate authority that issues certificates with any lifetime.
 struct Authority {

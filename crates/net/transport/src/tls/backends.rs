@@ -11,12 +11,12 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::{TlsIdentity, now};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// How long before its end a certificate is reported. A backend that has not called for as long is
 /// forgotten.
-const NOTICE: Duration = Duration::from_secs(30 * 86_400);
+const NOTICE: Duration = Duration::from_hours(30 * 24);
 /// Certificates that last less than this come from an issuer that replaces them by itself.
-const AUTOMATIC: Duration = Duration::from_secs(100 * 86_400);
+const AUTOMATIC: Duration = Duration::from_hours(100 * 24);
 /// The maximum number of backends that are remembered.
 const BACKENDS: usize = 32;
 

@@ -201,8 +201,8 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
 async fn the_pool_shares_reconnects_and_backs_off() {
     let rig = Rig::new(ServerOptions::default()).await;
     let options = PoolOptions {
-        backoff_first: Duration::from_secs(60),
-        backoff_ceiling: Duration::from_secs(60),
+        backoff_first: Duration::from_mins(1),
+        backoff_ceiling: Duration::from_mins(1),
         ..PoolOptions::default()
     };
     let pool = Pool::new(rig.authority.tls(EDGE), options);

@@ -19,7 +19,7 @@ use crate::support::{
     Authority, Claims, DAY, EDGE, Rig, SOON, VAULT, eventually, load, since_1970,
 };
 
-const MINUTE: Duration = Duration::from_secs(60);
+const MINUTE: Duration = Duration::from_mins(1);
 /// A certificate lifetime that is short enough for a test to wait for.
 const SHORT: Duration = Duration::from_secs(4);
 

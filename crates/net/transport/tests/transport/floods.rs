@@ -333,7 +333,7 @@ async fn slow_clients_that_never_read_are_dropped() {
 async fn connection_floods_without_a_handshake_shut_nobody_out() {
     let options = ServerOptions {
         handshakes_pending: 8,
-        handshake_timeout: Duration::from_secs(60),
+        handshake_timeout: Duration::from_mins(1),
         ..ServerOptions::default()
     };
     let rig = Rig::new(options).await;

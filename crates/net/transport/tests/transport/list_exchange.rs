@@ -93,7 +93,7 @@ async fn forged_and_postdated_lists_are_refused() {
 
     let edge = rig.authority.issue(&Claims::of(EDGE));
     let honest = start(&edge, &list);
-    let soon = since_1970() + Duration::from_secs(3600);
+    let soon = since_1970() + Duration::from_hours(1);
     for (list, what) in [
         (aged(&forger, 0, &[]), "forged"),
         (

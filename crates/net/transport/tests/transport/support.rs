@@ -30,9 +30,9 @@ pub(crate) const EDGE: &str = "spiffe://bailiwick.example/edge/edge-1";
 /// closes any idle connection.
 pub(crate) const SOON: Duration = Duration::from_secs(25);
 
-pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+pub(crate) const DAY: Duration = Duration::from_hours(24);
 /// A time far in the future, in 2089, as a duration since 1970.
-const FAR: Duration = Duration::from_secs(119 * 365 * 24 * 60 * 60);
+const FAR: Duration = Duration::from_hours(43435 * 24);
 
 pub(crate) fn since_1970() -> Duration {
     SystemTime::now()

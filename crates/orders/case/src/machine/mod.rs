@@ -29,7 +29,7 @@ use crate::lost::DisclosureCopy;
 use crate::{Case, Cases, Change, Effect, Event, Refused};
 
 /// The time for reviewers to agree to a hold, and for a clerk to confirm it.
-const CONFIRMATION_TIME: Duration = Duration::from_secs(24 * 3600);
+const CONFIRMATION_TIME: Duration = Duration::from_hours(24);
 const COMMENT_BYTES: usize = 4000;
 /// The maximum number of comments on one case.
 const COMMENTS: usize = 500;

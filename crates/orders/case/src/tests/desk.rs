@@ -14,7 +14,7 @@ use crate::plan::{EntryPlaces, Step};
 use crate::{Case, Cases, Change, Decision, Effect, EnteredOrder, Entry, Event, RequestKey, apply};
 
 pub(super) const START: Timestamp = Timestamp(1_800_000_000_000_000);
-pub(super) const HOUR: Duration = Duration::from_secs(3600);
+pub(super) const HOUR: Duration = Duration::from_hours(1);
 
 pub(super) fn name(text: &str) -> Name {
     text.parse().expect("a name")

@@ -489,7 +489,7 @@ mod tests {
         let (folder, file) = (folder.path(), folder.path().join("certificate"));
 
         // OpenSSL dates each certificate when it creates it, which is later than this line.
-        let now = bailiwick_client::now().plus(std::time::Duration::from_secs(3_600));
+        let now = bailiwick_client::now().plus(std::time::Duration::from_hours(1));
         let refused = |now| AuthorityCertificate::load(&file, now).err().unwrap().why;
         certificate(
             folder,
@@ -498,7 +498,7 @@ mod tests {
         );
         assert_eq!(refused(now), CertificateError::Usage.to_string());
 
-        let in_a_week = now.plus(std::time::Duration::from_secs(7 * 86_400));
+        let in_a_week = now.plus(std::time::Duration::from_hours(7 * 24));
         assert!(refused(in_a_week).contains("expired at"));
         certificate(folder, "ed25519", "digitalSignature");
         assert_eq!(refused(now), CertificateError::Key.to_string());

@@ -163,7 +163,7 @@ mod tests {
 
     use super::*;
 
-    const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+    const DAY: Duration = Duration::from_hours(24);
 
     fn written(folder: &Path, request: RequestId) -> anyhow::Result<PathBuf> {
         let heading = Heading {

@@ -81,7 +81,7 @@ mod tests {
         assert!(why.is_some_and(|why| why.contains(&end)), "{end}");
         assert_eq!(wait, LATE_SECONDS);
 
-        view.request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
+        view.request.not_after = bailiwick_client::now().plus(Duration::from_hours(1));
         assert_eq!(late(&view), (60, None));
         view.selection.count = 100_000;
         assert_eq!(late(&view), (160, None));

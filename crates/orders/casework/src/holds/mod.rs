@@ -188,7 +188,7 @@ pub async fn decide(
         .or_fail(what)
 }
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 /// Builds the statement that a person signs to place, refuse, extend or end a hold. If someone has
 /// already signed the same action, their end time is reused, because only identical statements

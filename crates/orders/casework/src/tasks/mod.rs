@@ -18,9 +18,9 @@ pub use list::{CaseTask, CaseTasks, TodoList};
 pub use request::{RequestStanding, open_rules, request_tasks};
 
 /// The time for dealing with an e-mail about a case that has no deadline any more.
-const MAIL_TIME: Duration = Duration::from_secs(24 * 3600);
+const MAIL_TIME: Duration = Duration::from_hours(24);
 /// The time for reading an e-mail. Any e-mail may be an emergency order, which has eight hours.
-pub const READING_TIME: Duration = Duration::from_secs(4 * 3600);
+pub const READING_TIME: Duration = Duration::from_hours(4);
 /// The maximum number of its sender's open e-mails that are listed for a case.
 pub const LISTED_MAILS: usize = 20;
 

@@ -444,9 +444,7 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
         },
         VOIDED => RequestDetail {
             id: VOIDED,
-            lapses: clock::now()
-                .plus(std::time::Duration::from_secs(3600))
-                .into(),
+            lapses: clock::now().plus(std::time::Duration::from_hours(1)).into(),
             wrongly_entered: Some(true),
             unsent: Some(true),
             ..request()

@@ -103,7 +103,7 @@ async fn add(State(inbox): State<Arc<Inbox>>, Json(new): Json<NewArrival>) -> Js
     let digest = |file: &String| sha256(&BASE64_STANDARD.decode(file).expect("base64"));
     let files: Vec<Digest> = new.files.iter().map(digest).collect();
     let received_at = new.received_at.unwrap_or(clock::now().into());
-    let due = received_at.0.plus(Duration::from_secs(240 * 3600)).into();
+    let due = received_at.0.plus(Duration::from_hours(10 * 24)).into();
     let detail = ArrivalDetail::new(
         attachments_digest(&files),
         new.title,

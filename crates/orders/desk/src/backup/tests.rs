@@ -15,7 +15,7 @@ use crate::config::DeskBackupSection;
 use crate::inbox::Inbox;
 use crate::inbox::testing::{MONDAY, enter, open, open_at};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 /// A backup's folder and keys, and the data folders `old` and `new`.
 struct Site(TempDir);

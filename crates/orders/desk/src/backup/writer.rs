@@ -21,9 +21,9 @@ use super::{
 use crate::config::DeskBackupSection;
 use crate::inbox::{ChangedIds, Inbox, OWN_ID};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// How long one update may take. The first of a day copies the whole inbox.
-const PATIENCE: Duration = Duration::from_secs(3600);
+const PATIENCE: Duration = Duration::from_hours(1);
 
 /// The number of changed cases and parts above which the whole state is written again. An update
 /// therefore writes about 4 MB at most, at 4 kB a case.

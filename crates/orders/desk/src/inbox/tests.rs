@@ -11,8 +11,8 @@ use super::load::HEADER;
 use super::testing::{MONDAY, enter, open_at};
 use super::*;
 
-const KEPT_AFTER_CLOSING: Duration = Duration::from_secs(30 * 24 * 3600);
-const YEAR: Duration = Duration::from_secs(366 * 24 * 3600);
+const KEPT_AFTER_CLOSING: Duration = Duration::from_hours(30 * 24);
+const YEAR: Duration = Duration::from_hours(366 * 24);
 
 fn open(data: &Path, seeds: &[u8]) -> Inbox {
     let keys = seeds

@@ -31,7 +31,7 @@ const UNTRUSTED_SHARE: u64 = 4;
 const ACKNOWLEDGEMENTS: usize = 60;
 /// The maximum number of acknowledgements in an hour to one address that is not registered.
 pub(super) const STRANGERS_ACKNOWLEDGEMENTS: usize = 3;
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 /// The inbox has no room for an e-mail, for this reason.
 #[derive(Debug, PartialEq, Eq)]

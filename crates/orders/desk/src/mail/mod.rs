@@ -36,7 +36,7 @@ use super::inbox::Inbox;
 
 /// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
 /// waiting for up to a minute.
-const MAX_SILENCE: Duration = Duration::from_secs(180);
+const MAX_SILENCE: Duration = Duration::from_mins(3);
 
 /// The desk's correspondence. Its methods block on the disk.
 pub(super) struct Mailroom {

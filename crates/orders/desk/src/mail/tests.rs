@@ -22,7 +22,7 @@ use super::*;
 const MONDAY: Timestamp = Timestamp(1_800_000_000_000_000);
 const COURT: &str = "greffe@tribunal.example";
 const INBOX_BYTES: u64 = 40 << 20;
-const KEPT: Duration = Duration::from_secs(30 * 86_400);
+const KEPT: Duration = Duration::from_hours(30 * 24);
 
 fn register() -> Register {
     let sample = include_str!("../../../../../config/register.toml");

@@ -164,7 +164,7 @@ mod tests {
             ..approved_line(&waiting(Awaited::Recipient))
         };
 
-        let hour = Duration::from_secs(3600);
+        let hour = Duration::from_hours(1);
         let [late, ready] =
             [SOON, SOON.plus(hour)].map(|lapses| entered(RequestState::Disclosed, lapses));
         let approved = entered(RequestState::Approved, SOON);

@@ -22,7 +22,7 @@ fn waiting_for(awaited: Awaited, (jurisdiction, id): RequestKey) -> OpenRequest 
                 jurisdiction,
                 request: id,
             },
-            deadline: MONDAY.plus(Duration::from_secs(3600)),
+            deadline: MONDAY.plus(Duration::from_hours(1)),
             ..RequestStanding::from(&detail)
         },
         forum: detail.forum,

@@ -23,7 +23,7 @@ use serde_json::json;
 
 use crate::inbox::Inbox;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 const NOTICE_DAYS: u32 = 3;
 const KEPT_DAYS: u32 = 6;
 const ARRIVAL: Digest = Digest([7; 32]);

@@ -80,7 +80,7 @@ const CALL_BYTES: usize = 24 << 20;
 /// How long to wait for the approvers' shares. The console's own timeout is longer.
 const WAIT_SECONDS: u64 = 15;
 /// How often to delete expired packages and retry pending acknowledgements.
-const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(60);
+const MAINTENANCE_INTERVAL: Duration = Duration::from_mins(1);
 /// How long a clerk's call waits for the delivery to be acknowledged. After that the answer is
 /// returned anyway, and the acknowledgement is retried later.
 const ACKNOWLEDGEMENT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -90,7 +90,7 @@ const LIST_TIMEOUT: Duration = Duration::from_secs(3);
 /// The number of requests that are read from the vaults at once when the available answers are
 /// listed for a clerk.
 const LIST_BATCH: usize = 16;
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DAY: Duration = Duration::from_hours(24);
 
 /// `bailiwick disclose serve`.
 #[derive(Clone, Debug, Args)]

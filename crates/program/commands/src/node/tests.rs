@@ -704,7 +704,7 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
     let before = joined.accepted().unwrap();
 
     let mut provider = OrgFolder::open(&root.join("p")).unwrap();
-    let next_year = bailiwick_client::now().plus(std::time::Duration::from_secs(365 * 86_400));
+    let next_year = bailiwick_client::now().plus(std::time::Duration::from_hours(365 * 24));
     let published = provider
         .organisation
         .publish(&provider.own, next_year, &mut bailiwick_random::rng())

@@ -20,7 +20,7 @@ use crate::output::listed;
 use crate::setup::is_too_small;
 
 /// How long a successor needs to get its slot's keys for older records.
-const RESUPPLY: Duration = Duration::from_secs(2 * 86_400);
+const RESUPPLY: Duration = Duration::from_hours(48);
 
 /// A consequence that an administrator must accept by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -22,7 +22,7 @@ use crate::output::{Output, listed};
 
 const WHAT: &str = "no bundle was published";
 /// The shortest limit that a daily revocation list meets without a warning from the services.
-const DAILY_LIMIT: Duration = Duration::from_secs(37 * 3600);
+const DAILY_LIMIT: Duration = Duration::from_hours(37);
 
 pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
     if let Some(courier) = courier::find(path)? {

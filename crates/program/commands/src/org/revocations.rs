@@ -20,7 +20,7 @@ use super::publisher::Publisher;
 use crate::output::{Output, listed};
 
 const WHAT: &str = "no revocation list was published";
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 /// How many days before a member's certificate expires the command begins to warn.
 const WARNING_DAYS: u32 = 60;
 /// How often the lists are offered before a vault counts as having refused them.

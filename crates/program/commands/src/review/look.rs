@@ -33,10 +33,10 @@ use crate::caller::Caller;
 const MAX_CONCURRENT_CALLS: usize = 16;
 /// The period of inactivity after which the local web page for a reviewer's second look expires. A
 /// timeout is needed because the browser does not report that the tab was closed.
-const IDLE: Duration = Duration::from_secs(30 * 60);
+const IDLE: Duration = Duration::from_mins(30);
 /// The timeout for reading one jurisdiction's audit log. It suffices for a long log, and is a tenth
 /// of the time in which an approval can be taken back.
-const LOG_DEADLINE: Duration = Duration::from_secs(60);
+const LOG_DEADLINE: Duration = Duration::from_mins(1);
 
 /// A reviewer's decisions from one audit log, and a warning if later decisions may be missing.
 type LogResult = Result<(Vec<LoggedDecision>, Option<String>), Failure>;

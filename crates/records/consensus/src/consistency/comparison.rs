@@ -20,9 +20,9 @@ use crate::hosted_group::HostedGroup;
 use crate::storage::group_machine::run_blocking;
 
 /// How long another replica's last report stays valid.
-const REPORT_LIFETIME: Duration = Duration::from_secs(60);
+const REPORT_LIFETIME: Duration = Duration::from_mins(1);
 /// The minimum time between two comparisons of whole contents for the same reason.
-const CONTENT_COMPARISON_INTERVAL: Duration = Duration::from_secs(60 * 60);
+const CONTENT_COMPARISON_INTERVAL: Duration = Duration::from_hours(1);
 /// How long to wait for a lagging voter whose digest could decide which of two differing replicas
 /// is right. After this, the replicas that differ stop serving.
 const LAGGING_VOTER_TIMEOUT: Duration = Duration::from_secs(15);

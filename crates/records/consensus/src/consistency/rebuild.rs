@@ -37,7 +37,7 @@ use crate::storage::group_machine::run_blocking;
 use crate::storage::incoming::INCOMING_PREFIX;
 
 /// The minimum time to wait for the leader's snapshot.
-const SNAPSHOT_DEADLINE: Duration = Duration::from_secs(60 * 60);
+const SNAPSHOT_DEADLINE: Duration = Duration::from_hours(1);
 /// A group counts as idle if nothing has been written to it for this long.
 const QUIET: Duration = Duration::from_secs(1);
 /// How often to check whether the snapshot is available.

@@ -26,13 +26,13 @@ use crate::raft::{LogId, Types, Vote, current_vote, decode, encode, index_or_zer
 const TRANSFER_DEADLINE: Duration = Duration::from_secs(5);
 /// The timeout for a whole membership change. It is long, because a new member may have to load a
 /// snapshot first.
-const MEMBERSHIP_DEADLINE: Duration = Duration::from_secs(10 * 60);
+const MEMBERSHIP_DEADLINE: Duration = Duration::from_mins(10);
 /// The timeout for one step of a membership change, which takes at most two commits.
 const STEP_DEADLINE: Duration = Duration::from_secs(10);
 /// The pause before asking a node for its member id again, if it has not opened the group yet.
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// The timeout for a snapshot on demand, which only has to make the store durable.
-const SNAPSHOT_DEADLINE: Duration = Duration::from_secs(60);
+const SNAPSHOT_DEADLINE: Duration = Duration::from_mins(1);
 
 /// Refuses to make a learner a voter before it has the entry of the present membership. In a short
 /// log, a learner that is still copying a large store lacks only a few entries, and commits would

@@ -36,14 +36,14 @@ use crate::storage::snapshot_receivers::SnapshotTransfer;
 pub(super) const SNAPSHOT_CHUNK: usize = 512 << 10;
 /// The time that a receiver gets to load a complete snapshot, in addition to the [`max_load_time`]
 /// for its size.
-const SNAPSHOT_INSTALL: Duration = Duration::from_secs(10 * 60);
+const SNAPSHOT_INSTALL: Duration = Duration::from_mins(10);
 /// The lowest speed at which a replica is expected to load a snapshot. The sender's timeout is
 /// derived from it.
 const MIN_LOAD_BYTES_PER_SECOND: u64 = 1 << 20;
 /// How long opening the stream, or sending one chunk, may take.
 pub(super) const SNAPSHOT_STALL: Duration = Duration::from_secs(30);
 /// The sender gives up on a loading member that is unreachable for this long.
-const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_mins(10);
 
 type Snapshot = openraft::alias::SnapshotOf<Types, SnapshotData>;
 
@@ -340,7 +340,7 @@ mod tests {
     #[test]
     fn a_larger_snapshot_may_take_longer_to_load() {
         assert_eq!(install_patience(0), SNAPSHOT_INSTALL);
-        let day = Duration::from_secs(24 * 60 * 60);
+        let day = Duration::from_hours(24);
         assert!(install_patience(300 << 30) > 3 * day);
     }
 }

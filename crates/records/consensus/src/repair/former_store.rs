@@ -43,10 +43,10 @@ const CACHE_BYTES: usize = 4 << 20;
 /// The number of rows that are copied at a time.
 const PAGE_ROWS: usize = 256;
 /// After this time, an operator is told that the former store is still there.
-const WARN_AFTER: Duration = Duration::from_secs(10 * 60);
+const WARN_AFTER: Duration = Duration::from_mins(10);
 /// After this time, the former store is removed if only voters that have a former store themselves
 /// confirm the content. They may have it from the same sender, so an operator gets time to look.
-const LONGEST_DOUBT: Duration = Duration::from_secs(24 * 60 * 60);
+const LONGEST_DOUBT: Duration = Duration::from_hours(24);
 
 /// Whether a replica keeps a former store.
 pub(crate) struct FormerStore {

@@ -23,7 +23,7 @@ use crate::raft::{Entry, LogId, entry};
 use crate::storage::group_machine::{AppliedState, GroupMachine, apply_entry};
 
 /// How long a state is kept for a member that is away or behind.
-const LONGEST_KEEPING: Duration = Duration::from_secs(5 * 60);
+const LONGEST_KEEPING: Duration = Duration::from_mins(5);
 /// A state is released once this many bytes of entries have been applied after it was kept.
 const MOST_LATER_BYTES: u64 = 64 << 20;
 /// The size in bytes of one read from the log.

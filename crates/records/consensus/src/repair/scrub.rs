@@ -22,7 +22,7 @@ use crate::storage::log_store::write_durably;
 /// The speed of a pass, unless it would then take too long.
 const BYTES_PER_SECOND: u64 = 8 << 20;
 /// The longest duration of a pass, and of the pause after it.
-const LONGEST_PASS: Duration = Duration::from_secs(8 * 60 * 60);
+const LONGEST_PASS: Duration = Duration::from_hours(8);
 /// The pause after a pass lasts this many times as long as the pass.
 const PAUSE_FACTOR: u32 = 100;
 

@@ -165,7 +165,7 @@ fn a_log_that_is_an_hour_ahead_goes_on_at_once() {
         set_clocks(3_600_000_000);
         scenario.write(&scenario.leader, "ahead").await;
         set_clocks(0);
-        assert!(log_time().since(before) > Duration::from_secs(3000));
+        assert!(log_time().since(before) > Duration::from_mins(50));
         within(AT_ONCE, scenario.write(&scenario.leader, "corrected")).await;
     });
 }

@@ -29,7 +29,7 @@ const LAST_BYTES: u64 = 64 << 10;
 /// The maximum error, in either direction, of a slightly wrong clock.
 const SLIGHTLY_WRONG: Duration = Duration::from_secs(2);
 /// The maximum error, in either direction, of a badly wrong clock.
-const QUITE_WRONG: Duration = Duration::from_secs(5 * 60 * 60);
+const QUITE_WRONG: Duration = Duration::from_hours(5);
 
 /// A simulated process that has reported a fatal error and must be ended.
 pub(super) struct FailedProcess {

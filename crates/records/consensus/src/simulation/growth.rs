@@ -27,7 +27,7 @@ pub(super) const STORM: Duration = Duration::from_secs(12);
 const COUNT: u16 = 2;
 /// The growth is dated back by this much, because a run is far shorter than the lead time for
 /// edges.
-const BACKDATING: Duration = Duration::from_secs(24 * 60 * 60);
+const BACKDATING: Duration = Duration::from_hours(24);
 
 /// Returns whether this process adds a partition.
 pub(super) fn is_on() -> bool {

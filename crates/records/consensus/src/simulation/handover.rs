@@ -121,7 +121,7 @@ fn the_handover_is_repeated_before_the_wait_for_a_silent_voter_ends() {
         let scenario = Scenario::start(RaftTimings {
             inquiry_patience: patience,
             keep_for_absent: Duration::ZERO,
-            checkpoint_period: Duration::from_secs(3600),
+            checkpoint_period: Duration::from_hours(1),
             ..RaftTimings::default()
         })
         .await;

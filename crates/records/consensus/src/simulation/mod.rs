@@ -70,7 +70,7 @@ const FULL_SPEED: Duration = Duration::from_secs(2);
 /// Their pauses then grow up to this factor.
 const LONGEST_PAUSE_FACTOR: u32 = 20;
 /// The time after the last fault within which all groups must have recovered.
-const RECOVERY: Duration = Duration::from_secs(60);
+const RECOVERY: Duration = Duration::from_mins(1);
 /// How often to check whether the groups have started or recovered.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How often to check whether a damaged disk has been repaired, which reads all its files.

@@ -31,7 +31,7 @@ pub(crate) const BEGINNING: Timestamp = Timestamp(1_800_000_000_000_000);
 pub(super) const RECORDS: u64 = 2;
 /// The size of each dummy part in a session header. Parts are never decrypted here.
 const PART_BYTES: usize = 32;
-const MONTH: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+const MONTH: Duration = Duration::from_hours(30 * 24);
 
 fn name(text: &str) -> Name {
     text.parse().unwrap()
@@ -269,7 +269,7 @@ impl Edge {
             edge_certificate: edge_certificate_hash(&self.name, &IdentityKey::of(&self.key)),
             nonce: SessionNonce(nonce),
             opened_at: now,
-            expires_at: now.plus(Duration::from_secs(3600)),
+            expires_at: now.plus(Duration::from_hours(1)),
             max_block: bailiwick_types::limits::SESSION_BLOCKS,
             commitments: Role::ALL.into_iter().flat_map(commitment).collect(),
         };

@@ -30,7 +30,7 @@ const DEFAULT_SEEDS: u64 = 200;
 const SINGLE_SEED_TEST: &str = "simulation::run::a_seed_holds";
 /// A seed that runs longer than this is considered hung. A run normally takes a second or two, or
 /// more on a busy machine.
-const SEED_TIMEOUT: Duration = Duration::from_secs(300);
+const SEED_TIMEOUT: Duration = Duration::from_mins(5);
 /// The prefix of the output line with a run's statistics.
 const REPORT: &str = "simulated: ";
 

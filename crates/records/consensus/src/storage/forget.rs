@@ -18,7 +18,7 @@ use crate::storage::group_machine::run_blocking;
 use crate::storage::log_store::write_durably;
 
 /// The timeout for building the snapshot and purging the log.
-const PURGE_DEADLINE: Duration = Duration::from_secs(120);
+const PURGE_DEADLINE: Duration = Duration::from_mins(2);
 /// How often to check whether the purge has finished, or members have caught up.
 const CHECK_PERIOD: Duration = Duration::from_millis(50);
 /// The size from which the entries that wait for a backup give way to an erasure on a small disk.

@@ -20,7 +20,7 @@ use crate::storage::group_machine::GroupMachine;
 /// The time after which a transfer of files starts again from the store's current state. It is well
 /// below [`crate::RaftTimings::keep_for_absent`], so that erasing the log up to an earlier entry
 /// does not disturb the member.
-const TIME_LIMIT: Duration = Duration::from_secs(2 * 60);
+const TIME_LIMIT: Duration = Duration::from_mins(2);
 
 /// A member that is receiving a snapshot, or is catching up after one.
 #[derive(Clone, Copy)]

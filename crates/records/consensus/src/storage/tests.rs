@@ -559,7 +559,7 @@ async fn other_tasks_go_on_while_a_small_command_is_applied() {
             self.begun.notify_one();
             let ended = self.end.lock().unwrap();
             ended
-                .recv_timeout(Duration::from_secs(60))
+                .recv_timeout(Duration::from_mins(1))
                 .map_err(|error| StoreError(error.to_string()))?;
             Ok(Vec::new())
         }

@@ -52,7 +52,7 @@ fn commands_between(cluster: &Cluster, node: u64, after: u64, last: u64) -> Opti
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn any_replica_can_continue_the_backup_until_it_is_too_far_behind() {
-    let mut cluster = cluster_with_backups(Duration::from_secs(60)).await;
+    let mut cluster = cluster_with_backups(Duration::from_mins(1)).await;
     let commands: Vec<Vec<u8>> = (0..12).map(|number| vec![number; 100]).collect();
     let backed_up = propose_all(&cluster, &commands).await;
     let last = propose_all(&cluster, &commands).await;
@@ -119,7 +119,7 @@ async fn any_replica_can_continue_the_backup_until_it_is_too_far_behind() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_erasure_waits_for_the_next_increment_but_not_for_ever() {
     let patient = async {
-        let cluster = cluster_with_backups(Duration::from_secs(600)).await;
+        let cluster = cluster_with_backups(Duration::from_mins(10)).await;
         let last = propose_all(&cluster, &[b"erased".to_vec()]).await;
         let leader = cluster.leader().await;
         let follower = leader % 3 + 1;

@@ -227,7 +227,7 @@ async fn what_was_acknowledged_survives_a_power_cut_of_all_nodes() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_commands_reach_all_members_that_keep_up() {
     let timings = RaftTimings {
-        copies_patience: Duration::from_secs(60),
+        copies_patience: Duration::from_mins(1),
         ..steady()
     };
     let cluster = Cluster::of_three(timings).await;
@@ -544,7 +544,7 @@ async fn one_clock_that_is_ahead_moves_no_time_and_costs_no_leader() {
 
     assert_eq!(cluster.propose_at(wrong, b"from the beginning").await, 2);
     let since = cluster.host(wrong).log_time(GROUP).since(before);
-    assert!(since < Duration::from_secs(60), "it went on by {since:?}");
+    assert!(since < Duration::from_mins(1), "it went on by {since:?}");
 }
 
 /// A node whose clock is behind the others still accepts the entries that they have committed, even
@@ -582,7 +582,7 @@ async fn a_log_that_is_an_hour_ahead_goes_on() {
 
     cluster.propose(b"1").await;
     let ahead = cluster.host(leader).log_time(GROUP);
-    assert!(ahead > SystemClock.now().plus(Duration::from_secs(3000)));
+    assert!(ahead > SystemClock.now().plus(Duration::from_mins(50)));
 
     for node in cluster.nodes.values() {
         node.clock.0.store(0, Ordering::SeqCst);

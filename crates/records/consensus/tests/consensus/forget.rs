@@ -65,7 +65,7 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_was_away_for_a_moment_needs_no_snapshot() {
     let (awaited, not_awaited) = tokio::join!(
-        snapshot_after_absence(Duration::from_secs(60)),
+        snapshot_after_absence(Duration::from_mins(1)),
         snapshot_after_absence(Duration::ZERO)
     );
     assert_eq!(awaited, 0);

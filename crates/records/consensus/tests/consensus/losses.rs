@@ -147,8 +147,8 @@ async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
 
         // The forgetful node must not give up before the test has seen its fault.
         let impatient = cluster.timings.clone();
-        cluster.timings.inquiry_patience = Duration::from_secs(3600);
-        cluster.timings.loss_patience = Duration::from_secs(3600);
+        cluster.timings.inquiry_patience = Duration::from_hours(1);
+        cluster.timings.loss_patience = Duration::from_hours(1);
         revert(&mut cluster, earlier).await;
 
         let host = cluster.host(FORGETFUL).clone();
@@ -432,7 +432,7 @@ async fn cluster_that_keeps_its_logs() -> Cluster {
     let timings = RaftTimings {
         inquiry_patience: Duration::from_secs(5),
         keep_for_absent: Duration::ZERO,
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
@@ -537,7 +537,7 @@ async fn cluster_with_a_gap_in_the_only_copy() -> Cluster {
     let timings = RaftTimings {
         inquiry_patience: Duration::from_secs(1),
         keep_for_absent: Duration::ZERO,
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;

@@ -39,7 +39,7 @@ fn flip_bit_at(cluster: &Cluster, node: u64, offset: u64) {
 async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
     let timings = RaftTimings {
         scrub_pause: Duration::from_millis(200),
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
@@ -91,7 +91,7 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
 /// Returns a cluster whose replicas each have one file with three pages.
 async fn cluster_with_three_pages() -> Cluster {
     let timings = RaftTimings {
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
@@ -163,7 +163,7 @@ async fn the_only_copy_of_a_page_is_taken_only_on_an_operators_word() {
 async fn logs_that_have_lost_different_entries_complete_each_other() {
     const SEGMENT: &str = "wal/0000000000000001.wal";
     let timings = RaftTimings {
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
@@ -220,7 +220,7 @@ async fn logs_that_have_lost_different_entries_complete_each_other() {
 async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_damage() {
     let timings = RaftTimings {
         scrub_pause: Duration::from_millis(200),
-        checkpoint_period: Duration::from_secs(3600),
+        checkpoint_period: Duration::from_hours(1),
         ..quick()
     };
     let mut cluster = Cluster::new(3, timings, false).await;
@@ -247,7 +247,7 @@ async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_d
     .await;
 
     // No scrub finds the damage again.
-    cluster.timings.scrub_pause = Duration::from_secs(3600);
+    cluster.timings.scrub_pause = Duration::from_hours(1);
     cluster.stop(damaged).await;
 
     for node in [behind, damaged] {

@@ -25,7 +25,7 @@ async fn cluster_with_laggard(forges: Option<&'static [u8]>) -> Cluster {
     };
     if forges.is_some() {
         // A comparison of digests would stop the forger first.
-        timings.compare_period = Duration::from_secs(3600);
+        timings.compare_period = Duration::from_hours(1);
     }
 
     let mut cluster = Cluster::new(3, timings, false).await;

@@ -39,7 +39,7 @@ use self::slow_loader::SlowLoader;
 pub const GROUP: GroupId = GroupId(1);
 pub const ROWS: Table = Table::new(1);
 /// The longest wait for anything. Only a failing test waits this long.
-const PATIENCE: Duration = Duration::from_secs(60);
+const PATIENCE: Duration = Duration::from_mins(1);
 const POLL: Duration = Duration::from_millis(20);
 
 /// A state machine that stores each command under a sequence number, and returns that number.

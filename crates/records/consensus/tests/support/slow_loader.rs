@@ -9,7 +9,7 @@ use bailiwick_storage::{Disk, DiskFile, OsDisk};
 
 /// The longest that loading is held back. A failed test never releases it, and its runtime would
 /// otherwise wait for this thread forever.
-const LONGEST_WAIT: Duration = Duration::from_secs(120);
+const LONGEST_WAIT: Duration = Duration::from_mins(2);
 
 pub struct SlowLoader {
     disk: OsDisk,

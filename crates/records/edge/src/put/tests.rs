@@ -64,7 +64,7 @@ fn sealer() -> anyhow::Result<Sealer> {
     };
 
     let now = clock::now();
-    let day = Duration::from_secs(86_400);
+    let day = Duration::from_hours(24);
     let period = Period {
         not_before: now,
         not_after: now.plus(day),
@@ -98,7 +98,7 @@ fn sealer() -> anyhow::Result<Sealer> {
         edge: name("edge-1"),
         edge_key: &SigningKey::from_bytes(&[7; 32]),
         now,
-        lifetime: Duration::from_secs(3600),
+        lifetime: Duration::from_hours(1),
         max_block: 8,
     };
     Ok(open_searchable_session(&mut bailiwick_random::rng(), parameters)?.1)
@@ -511,7 +511,7 @@ fn the_digits_of_an_ending_only_put_a_number_in_doubt() -> anyhow::Result<()> {
 fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let edge = Arc::new(sample_edge(folder.path())?);
-    let seen_at = clock::now().minus(Duration::from_secs(2 * 86_400));
+    let seen_at = clock::now().minus(Duration::from_hours(48));
     let record = format!(
         r#"{{"account":"a","residence":"FR","ip":{{"address":"80.1.1.1","seen_at":"{seen_at}"}}}}"#
     );
@@ -542,7 +542,7 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    let limit = Duration::from_secs(60);
+    let limit = Duration::from_mins(1);
     let error = runtime.block_on(async { tokio::time::timeout(limit, steps).await })?;
     assert!(error.is_some_and(|error| error.code == FieldErrorCode::NoSession));
 

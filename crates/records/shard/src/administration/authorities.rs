@@ -26,7 +26,7 @@ use crate::state::rows::{page_after, parse, read, rows_between, write};
 use crate::state::tables::AUTHORITIES;
 
 /// How long a call-back counts as evidence. Staff and phone numbers change over time.
-const CALL_BACK_AGE: Duration = Duration::from_secs(30 * 24 * 3600);
+const CALL_BACK_AGE: Duration = Duration::from_hours(30 * 24);
 /// The maximum number of authorities without [`Feature::LargeRegisters`].
 const SMALL_REGISTER: usize = 4096;
 

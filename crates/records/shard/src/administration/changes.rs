@@ -39,11 +39,11 @@ const WAITING_LIMIT: usize = 32;
 const SMALL_CHANGES_LIMIT: usize = 256;
 const SMALL_CHANGES_BYTES: usize = 1 << 20;
 /// How long a proposal may wait for confirmation: a weekend and a day.
-pub const CONFIRM_WITHIN: Duration = Duration::from_secs(72 * 3600);
+pub const CONFIRM_WITHIN: Duration = Duration::from_hours(72);
 /// The delay between the confirmation of a change of policy or register and its effect. A day lets
 /// people who were not involved see it in the log, or hear of it on their next shift, before
 /// anything is disclosed under it.
-pub const COOL_DOWN: Duration = Duration::from_secs(24 * 3600);
+pub const COOL_DOWN: Duration = Duration::from_hours(24);
 
 /// A proposed change of policy or register that has not taken effect yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -141,7 +141,7 @@ pub(crate) fn reading_state(row: &RequestRow) -> RequestState {
 
 /// How long approvers may take to let a request go on after the enforcing authority's time to
 /// object has ended.
-const WINDOW_GRACE: Duration = Duration::from_secs(3600);
+const WINDOW_GRACE: Duration = Duration::from_hours(1);
 
 /// Reads a time limit of [`CaseTerms`], in which zero seconds mean that there is no such limit.
 fn time_limit(seconds: u32) -> Option<Duration> {

@@ -15,7 +15,7 @@ use crate::state::rows::{RequestRow, read, write};
 use crate::state::tables::{FORGETTING, HOLDS, OUTDATED, PARTS, REQUEST_NUMBERS};
 
 /// How long the copies of a request's order and its selection are kept after the request's end.
-pub(crate) const COPIES_KEPT: Duration = Duration::from_secs(30 * 24 * 3600);
+pub(crate) const COPIES_KEPT: Duration = Duration::from_hours(30 * 24);
 
 /// The kind of data that is scheduled for deletion. The values are stored in keys, so they must not
 /// change.

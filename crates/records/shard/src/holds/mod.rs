@@ -57,7 +57,7 @@ const EXPIRED_PER_STEP: usize = 64;
 /// to sign every step that a policy allows.
 const DECISION_LIMIT: usize = 256;
 /// The length of a day, the unit in which a policy states the duration of holds.
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 impl HoldRow {
     /// Returns the latest time at which the hold could end, if it got every extension that its

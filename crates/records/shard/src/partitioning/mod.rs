@@ -24,7 +24,7 @@ pub(crate) const BUDGET: &[u8] = b"budget";
 
 /// How long a message from the home group outranks those that name a shorter log. A deposed
 /// leader's call times out much sooner. Without a limit, one false size would block all later ones.
-pub(crate) const OUTRANKS_FOR: Duration = Duration::from_secs(10 * 60);
+pub(crate) const OUTRANKS_FOR: Duration = Duration::from_mins(10);
 
 /// A shard's partitioning state. There is no row if the jurisdiction has only one partition.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]

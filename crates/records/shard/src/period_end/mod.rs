@@ -57,7 +57,7 @@ pub(crate) use spent::{
 pub use views::{OverdueKeys, closing, has_dropped, is_lasting, overdue_keys, page};
 
 /// The delay before a period that is still needed is checked again.
-pub(crate) const RECHECK_AFTER: Duration = Duration::from_secs(24 * 3600);
+pub(crate) const RECHECK_AFTER: Duration = Duration::from_hours(24);
 
 impl ErasureRow {
     /// Finds a hold or request that still needs a closed period's keys, because it is open and

@@ -31,7 +31,7 @@ use crate::state::tables::{
 /// The key of the tree's row.
 const KEY: &[u8] = b"tree";
 /// How long a block may wait for a logged root. The roots of other partitions are logged as often.
-const LOG_WITHIN: Duration = Duration::from_secs(10 * 60);
+const LOG_WITHIN: Duration = Duration::from_mins(10);
 /// The number of older blocks or empty periods that one command looks at.
 const STEP: usize = 256;
 /// The number of pages of the log in which a root is looked for, backwards from the given time.

@@ -11,7 +11,7 @@ use crate::state::rows::{array, corrupt, write};
 use crate::state::tables::PURGES;
 
 /// The delay before held records are checked again.
-pub(crate) const RECHECK_HELD: Duration = Duration::from_secs(3600);
+pub(crate) const RECHECK_HELD: Duration = Duration::from_hours(1);
 
 /// The progress of a pass over one subject's records.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -27,11 +27,11 @@ use crate::view::SessionView;
 /// the degraded state.
 const DEGRADED_AFTER: Duration = Duration::from_secs(10);
 /// After this long, a session that less than a quorum of a committee has accepted has failed.
-const FAILED_AFTER: Duration = Duration::from_secs(60);
+const FAILED_AFTER: Duration = Duration::from_mins(1);
 /// How long after a key period ends its records may still be resent because an answer was lost.
 /// Sessions opened in this window also look for duplicates in that period. That costs one more read
 /// per record, so the window is kept short.
-const RETRY_WINDOW: Duration = Duration::from_secs(60 * 60);
+const RETRY_WINDOW: Duration = Duration::from_hours(1);
 
 pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;

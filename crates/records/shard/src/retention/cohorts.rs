@@ -19,7 +19,7 @@ use crate::state::rows::{Place, SessionRow, read, write};
 use crate::state::tables::sessions;
 
 /// An upper bound on the time from a session's opening to its last block.
-const LONGEST_SESSION: Duration = Duration::from_secs(2 * 3600);
+const LONGEST_SESSION: Duration = Duration::from_hours(2);
 
 /// The removals of one day, counted by the limit of each account's cohort.
 #[derive(Default, Serialize, Deserialize)]

@@ -65,13 +65,13 @@ use crate::administration::retention_terms::retention_terms;
 /// of the sweep costs no more than a write.
 const RECORDS_PER_STEP: usize = 4096;
 /// The delay before records that are due but held are checked again.
-const RECHECK_HELD: Duration = Duration::from_secs(24 * 3600);
+const RECHECK_HELD: Duration = Duration::from_hours(24);
 /// The minimum delay before a period is swept again because it has received old records since its
 /// last sweep.
-const RECHECK_GROWN: Duration = Duration::from_secs(3600);
+const RECHECK_GROWN: Duration = Duration::from_hours(1);
 /// The minimum interval between two leaves that log deletions from one key period, whose records
 /// may become due minute by minute.
-const LOG_INTERVAL: Duration = Duration::from_secs(3600);
+const LOG_INTERVAL: Duration = Duration::from_hours(1);
 /// A timestamp that is later than every real one.
 const NEVER: Timestamp = Timestamp(u64::MAX);
 

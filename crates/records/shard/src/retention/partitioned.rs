@@ -34,10 +34,10 @@ use crate::state::rows::{array, decode_rows_by_id, parse, read, write};
 use crate::state::tables::{DELETION, HELD, KEPT, SIGNED_HOLDS, held_key};
 
 /// How long a partition protects records after the home group has listed them.
-const KEEP_FOR: Duration = Duration::from_secs(48 * 3600);
+const KEEP_FOR: Duration = Duration::from_hours(48);
 /// How long the home group's permission to delete lasts. It is shorter than [`KEEP_FOR`] by more
 /// than the time that a leader needs to repeat both commands.
-const MAY_DELETE_FOR: Duration = Duration::from_secs(12 * 3600);
+const MAY_DELETE_FOR: Duration = Duration::from_hours(12);
 
 /// The part of a hold's or request's scope that this partition protects, and the end of that
 /// protection.

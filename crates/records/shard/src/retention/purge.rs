@@ -34,7 +34,7 @@ const SUBJECTS_PER_STEP: usize = 64;
 /// The longest delay before an erased subject's records are checked again, if the policy's minimum
 /// retention still keeps them. That retention ends record by record, and every pass that deletes
 /// some adds a leaf to the log.
-const RECHECK_OWED: Duration = Duration::from_secs(30 * 24 * 3600);
+const RECHECK_OWED: Duration = Duration::from_hours(30 * 24);
 
 impl PassRow {
     /// Returns when to examine the erased subject's records again, or `None` if none is left.

@@ -46,7 +46,7 @@ use crate::state::tables::{SWEEP, subject_bound};
 const ERASED_PER_STEP: usize = 4096;
 /// How long the background deletion waits after a clerk starts to erase a subject, so that the
 /// clerk's own commands delete the records and their receipts count them all.
-const CLERKS_HEAD_START: Duration = Duration::from_secs(600);
+const CLERKS_HEAD_START: Duration = Duration::from_mins(10);
 /// A minute that is later than that of every record.
 const LAST_MINUTE: Minute = Minute(u32::MAX);
 

@@ -365,9 +365,7 @@ fn an_index_is_over_when_its_records_are_due() {
     world.by("vault-1", CommandBody::Settle);
 
     let due = first_period(&world);
-    world.now = START
-        .plus(DAY * 30)
-        .plus(std::time::Duration::from_secs(120));
+    world.now = START.plus(DAY * 30).plus(std::time::Duration::from_mins(2));
     assert!(world.now < due.1);
     assert_eq!(sweep(&mut world), 8);
 

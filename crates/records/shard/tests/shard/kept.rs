@@ -77,13 +77,13 @@ fn a_partition_deletes_only_with_recent_permission() {
     let view = query::retention(&world.store, world.now).unwrap();
     assert_eq!((view.deleted, view.held), (4, 4));
 
-    world.now = world.now.plus(Duration::from_secs(13 * 3600));
+    world.now = world.now.plus(Duration::from_hours(13));
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
 
     // The records stay protected if the instruction is repeated, and lose that protection two days
     // after the last one.
     keep(&mut world, stands);
-    world.now = world.now.plus(Duration::from_secs(47 * 3600));
+    world.now = world.now.plus(Duration::from_hours(47));
     allow(&mut world, 11, 365);
     assert_eq!((sweep(&mut world), kept(&world, asked)), (0, 6));
 

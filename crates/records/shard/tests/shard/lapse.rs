@@ -309,7 +309,7 @@ impl Lapse {
             edge_certificate: edge_certificate_hash(&name(&edge), &IdentityKey::of(&key)),
             nonce: SessionNonce(nonce),
             opened_at,
-            expires_at: opened_at.plus(Duration::from_secs(600)),
+            expires_at: opened_at.plus(Duration::from_mins(10)),
             ..self.header.clone()
         };
 

@@ -11,7 +11,7 @@ use crate::orders::stocked;
 use crate::tally::{answered, counting, entered, leaves};
 use crate::world::*;
 
-const HOUR: Duration = Duration::from_secs(60 * 60);
+const HOUR: Duration = Duration::from_hours(1);
 /// The padding step that vaults use by default.
 const STEP: u16 = 64;
 

@@ -70,7 +70,7 @@ fn a_sealed_session_is_stored_answered_and_proven() {
             edge: name("edge-1"),
             edge_key: &key,
             now: world.now,
-            lifetime: Duration::from_secs(600),
+            lifetime: Duration::from_mins(10),
             max_block: 16,
         },
     )

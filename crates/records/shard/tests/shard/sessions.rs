@@ -200,7 +200,7 @@ fn an_edge_learns_the_logs_time_in_another_period_too() {
     let mut body = world.header_body("edge-1", 1);
     let kid = body.kid;
     let end = world.newest_certificate().certificate.body.periods[0].not_after;
-    let late = end.plus(Duration::from_secs(1800)).since(world.now);
+    let late = end.plus(Duration::from_mins(30)).since(world.now);
     world.wait(late.as_secs());
 
     let sign = |body| SessionHeader::sign(body, parts(), &edge_key("edge-1"));
@@ -211,7 +211,7 @@ fn an_edge_learns_the_logs_time_in_another_period_too() {
     // If the clocks agree, the edge is only told that the period is wrong. They can be on different
     // sides of the boundary only for a moment.
     body.opened_at = world.now;
-    body.expires_at = world.now.plus(Duration::from_secs(60));
+    body.expires_at = world.now.plus(Duration::from_mins(1));
 
     let refused = open(&mut world, "edge-1", sign(body));
     assert_eq!(refused, SessionRejection::PeriodNotNow(kid).into());
@@ -254,7 +254,7 @@ fn a_header_outside_its_period_or_away_from_log_time_is_refused() {
     let refused = open(&mut world, "edge-1", sign(beyond.clone()));
     assert_eq!(refused, SessionRejection::Times { stamp }.into());
 
-    beyond.expires_at = world.now.plus(Duration::from_secs(60));
+    beyond.expires_at = world.now.plus(Duration::from_mins(1));
     let header = sign(beyond);
     let sid = header.id();
     let opened = world.by("edge-1", CommandBody::OpenSession { header });

@@ -20,7 +20,7 @@ use crate::cost::CountingStore;
 use crate::holds::{agree, order, place};
 use crate::world::*;
 
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 const RECORDS: Table = Table::of_period(24, 1);
 const QUEUE: Table = Table::of_period(211, 1);
 

@@ -328,7 +328,7 @@ fn an_order_that_is_entered_overdue_misses_its_deadline_however_it_is_decided() 
 
         if state != RequestState::Refused {
             let view = world.view(id);
-            let due = view.logged_at.minus(Duration::from_secs(7 * 86_400));
+            let due = view.logged_at.minus(Duration::from_hours(7 * 24));
             assert_eq!(view.case.unwrap().decide_by, Some(due));
             world.approve(id);
             world.wait(3700);

@@ -33,7 +33,7 @@ use std::cell::Cell;
 use std::time::Duration;
 
 pub const START: Timestamp = Timestamp(1_800_000_000_000_000);
-pub const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+pub const DAY: Duration = Duration::from_hours(24);
 
 pub fn jurisdiction() -> Jurisdiction {
     "FR".parse().expect("a state")
@@ -97,7 +97,7 @@ fn committee(role: Role) -> CommitteePlan {
 /// Plans a certificate with two one-day key periods, the first of which starts an hour before
 /// `from`.
 pub fn plan(from: Timestamp) -> CertificatePlan {
-    let begin = from.minus(Duration::from_secs(3600));
+    let begin = from.minus(Duration::from_hours(1));
     let period = |day: u32| Period {
         not_before: begin.plus(DAY * day),
         not_after: begin.plus(DAY * (day + 1)),
@@ -406,7 +406,7 @@ impl World {
             edge_certificate: edge_certificate_hash(&name(edge), &IdentityKey::of(&edge_key(edge))),
             nonce: SessionNonce([nonce; 16]),
             opened_at: self.now,
-            expires_at: self.now.plus(Duration::from_secs(600)),
+            expires_at: self.now.plus(Duration::from_mins(10)),
             max_block: 100,
             commitments: commitments(),
         }

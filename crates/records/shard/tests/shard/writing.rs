@@ -312,7 +312,7 @@ fn a_changed_record_or_manifest_is_refused() {
 fn a_block_after_the_grace_is_refused_and_one_within_it_is_not() {
     let mut world = World::ready();
     let mut session = world.open("edge-1", 1);
-    let expires_at = world.now.plus(Duration::from_secs(600));
+    let expires_at = world.now.plus(Duration::from_mins(10));
     world.wait(630);
 
     let records = world.records_of(1, 1);

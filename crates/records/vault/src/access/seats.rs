@@ -226,7 +226,7 @@ mod tests {
             threshold: Threshold::new(2, 3).expect("2-of-3"),
             members: (1..=3).map(|number| member(people, role, number)).collect(),
         };
-        let end = NOW.plus(Duration::from_secs(24 * 3600));
+        let end = NOW.plus(Duration::from_hours(24));
         let body = CertificateBody {
             suite: SUITE,
             jurisdiction: france(),

@@ -231,7 +231,7 @@ async fn a_base_outlasts_more_refusals_than_one_request_does() {
     std::fs::write(&credentials, wrong).expect("written");
 
     let refused = uploader.upload(base(1, 101, 10), 0, content());
-    let refused = tokio::time::timeout(std::time::Duration::from_secs(60), refused).await;
+    let refused = tokio::time::timeout(std::time::Duration::from_mins(1), refused).await;
     assert!(refused.expect("no long wait").is_err());
 }
 

@@ -37,7 +37,7 @@ const PATIENCE: Duration = Duration::from_millis(3500);
 /// although both are sound.
 const ATTEMPTS: usize = 4;
 /// The minimum time between two comparisons of a group's whole contents that contradictions start.
-const COMPARISON_PAUSE: Duration = Duration::from_secs(60);
+const COMPARISON_PAUSE: Duration = Duration::from_mins(1);
 
 /// The call of [`Procedure::RaftCheckpoint`].
 pub(crate) const REPEAT_READING: Call<RepeatReading, VoterResult> =

@@ -33,7 +33,7 @@ const IDLE_PERIOD: Duration = Duration::from_secs(30);
 /// For how long after the end of a publication interval the leader still collects cosignatures for
 /// the checkpoint to publish, whose size includes padding leaves. This is long because logs are
 /// published a few at a time, and a silent witness delays each of them.
-const PUBLISHING: Duration = Duration::from_secs(24 * 60 * 60);
+const PUBLISHING: Duration = Duration::from_hours(24);
 
 /// The drafts of key certificates, each with whether all members have offered their keys. Approvers
 /// must act when a draft appears and when it can be signed, but not after each offer or signature.

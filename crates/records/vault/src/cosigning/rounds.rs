@@ -32,7 +32,7 @@ const MAX_ROUND_WAIT: Duration = Duration::from_millis(250);
 /// wait for a checkpoint by this much, and only once per approver.
 const VERIFICATION_DELAY: Duration = Duration::from_millis(50);
 /// A fully cosigned checkpoint is cosigned again after this long, so that it never becomes stale.
-const REFRESH_PERIOD: Duration = Duration::from_secs(5 * 60);
+const REFRESH_PERIOD: Duration = Duration::from_mins(5);
 
 /// A checkpoint is cosigned again after this long if a cosignature had a wrong date, so that orders
 /// are released soon after the clock is corrected.
@@ -539,7 +539,7 @@ mod tests {
         let member = (Role::Workflow, 3);
         open(&mut rounds, 3);
 
-        let hour = Duration::from_secs(3600);
+        let hour = Duration::from_hours(1);
         for at in [Timestamp::from_seconds(1), clock::now().plus(hour)] {
             let joined = send_dated(&mut rounds, member, 3, 3, at);
             assert!(matches!(joined, Err(CosignError::WrongTime { .. })), "{at}");
@@ -561,7 +561,7 @@ mod tests {
     #[test]
     fn a_checkpoint_is_soon_cosigned_again_only_after_a_wrong_date() {
         let now = clock::now();
-        let error = Duration::from_secs(900);
+        let error = Duration::from_mins(15);
         for (at, is_repeated) in [
             (now, false),
             (now.plus(error), true),

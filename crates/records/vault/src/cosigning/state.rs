@@ -20,7 +20,7 @@ use crate::placement::leadership::VoterTrust;
 
 /// The minimum interval between two calls on approvers to resend a request's partials, and how long
 /// such a call stays active. An approver that connects later resends its partials anyway.
-const ASK_AGAIN: Duration = Duration::from_secs(60);
+const ASK_AGAIN: Duration = Duration::from_mins(1);
 
 /// The cosigning state that exists only while this vault leads the group.
 #[derive(Default)]

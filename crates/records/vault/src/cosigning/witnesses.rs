@@ -336,7 +336,7 @@ mod tests {
             shown()
         };
 
-        let wrong = STAMP_LEAD + Duration::from_secs(60);
+        let wrong = STAMP_LEAD + Duration::from_mins(1);
         for at in [now.minus(wrong), now.plus(wrong)] {
             assert_eq!(witness(at), without, "{at}");
         }

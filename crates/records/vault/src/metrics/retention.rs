@@ -17,7 +17,7 @@ use crate::keys::overtaken_drafts::overtaken_drafts;
 
 /// How long before its end a hold counts as expiring. This leaves two people enough time to extend
 /// it.
-const EXPIRES_SOON: Duration = Duration::from_secs(7 * 86_400);
+const EXPIRES_SOON: Duration = Duration::from_hours(7 * 24);
 
 /// The retention metrics of one group.
 struct GroupRetention {

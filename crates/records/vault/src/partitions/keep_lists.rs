@@ -10,10 +10,10 @@ use tokio::time::Instant;
 
 /// How often the home group tells a partition which records to keep, even if nothing changes. Each
 /// such message lets the partition delete the other due records for twice this long.
-const RESEND_PERIOD: Duration = Duration::from_secs(6 * 3600);
+const RESEND_PERIOD: Duration = Duration::from_hours(6);
 /// The delay before telling a partition again which records to keep, after it failed to answer. It
 /// is told sooner if it asks.
-const RETRY_PERIOD: Duration = Duration::from_secs(60);
+const RETRY_PERIOD: Duration = Duration::from_mins(1);
 
 /// The record of when each partition was last told which records to keep. A partition that does not
 /// answer deletes nothing, and does not delay the others.

@@ -20,7 +20,7 @@ use crate::Vault;
 use crate::calls::COPY_LAYOUT;
 
 /// How often the home group's log records the partitions' roots when no request needs them.
-const ROOT_PERIOD: Duration = Duration::from_secs(10 * 60);
+const ROOT_PERIOD: Duration = Duration::from_mins(10);
 /// The delay between two checks for changes to mirror.
 const MIRROR_PERIOD: Duration = Duration::from_millis(200);
 /// The longest delay between two checks while the home group's log does not change.

@@ -35,7 +35,7 @@ use crate::queries::{read_inline, read_records, wait_deadline};
 /// for framing.
 const PARTIALS_BYTES: usize = 3 << 20;
 /// How often the partials that wait in memory for their recipients are checked for expiry.
-const EXPIRY_PERIOD: Duration = Duration::from_secs(60);
+const EXPIRY_PERIOD: Duration = Duration::from_mins(1);
 
 impl Vault {
     pub(crate) async fn append_release(

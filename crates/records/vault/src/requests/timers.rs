@@ -13,7 +13,7 @@ use crate::queries::read_blocking;
 /// How often a leader checks for due timers. The shortest timers run for hours.
 const TIMER_PERIOD: Duration = Duration::from_secs(1);
 /// How often a leader checks a group that has no timers, while no command is applied to it.
-const IDLE_PERIOD: Duration = Duration::from_secs(60);
+const IDLE_PERIOD: Duration = Duration::from_mins(1);
 
 impl Vault {
     /// Proposes `PassTime` whenever a request's timer is due, while this vault leads the home

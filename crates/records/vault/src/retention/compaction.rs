@@ -22,7 +22,7 @@ use crate::queries::read_blocking;
 const CHECK_PERIOD: Duration = Duration::from_secs(20);
 /// The minimum time between the starts of two rounds, each of which rewrites the Raft log and the
 /// parts of the store that had deleted records.
-const COMPACTION_PERIOD: Duration = Duration::from_secs(5 * 60);
+const COMPACTION_PERIOD: Duration = Duration::from_mins(5);
 
 impl Vault {
     /// Removes deleted records from this replica's Raft log and store file, for as long as the

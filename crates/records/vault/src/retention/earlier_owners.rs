@@ -22,7 +22,7 @@ use crate::Vault;
 
 /// Approvers accept a request for the current number if its minute is at most this long before its
 /// entry.
-const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
+const CURRENT_NUMBER_SLACK: Duration = Duration::from_mins(15);
 
 type Deletions = Vec<(SubjectPseudonym, Minute)>;
 

@@ -24,7 +24,7 @@ const ROUND: Duration = Duration::from_millis(250);
 /// How often a leader checks whether any maintenance is due.
 const IDLE_PERIOD: Duration = Duration::from_secs(10);
 /// The delay before retrying to end a key period.
-const ERASURE_RETRY: Duration = Duration::from_secs(60);
+const ERASURE_RETRY: Duration = Duration::from_mins(1);
 
 impl Vault {
     /// Proposes the due maintenance commands while this vault leads the group. Never returns.

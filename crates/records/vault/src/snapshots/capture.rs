@@ -31,7 +31,7 @@ use crate::queries::{read_blocking, read_refusal};
 const MESSAGE_BYTES: usize = 256 << 10;
 /// How long the stream may wait for the operator to read. It is limited because a temporary copy of
 /// the group stays on disk meanwhile.
-const STALL_DEADLINE: Duration = Duration::from_secs(60);
+const STALL_DEADLINE: Duration = Duration::from_mins(1);
 
 impl Vault {
     /// Streams a snapshot to an operator.

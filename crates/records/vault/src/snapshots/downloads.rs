@@ -22,7 +22,7 @@ use crate::{Vault, lock};
 
 /// How long a leaf also covers the same operator's next downloads of its group from this vault. A
 /// retry then changes nothing, and replicas can be saved at one position.
-const REPEAT_WINDOW: Duration = Duration::from_secs(60);
+const REPEAT_WINDOW: Duration = Duration::from_mins(1);
 /// How long a follower waits for the download's own leaf. A snapshot without that leaf would be
 /// behind the cosigned log, and a restore would refuse it.
 const CATCH_UP: Duration = Duration::from_secs(2);

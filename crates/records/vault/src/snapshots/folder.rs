@@ -25,12 +25,12 @@ use crate::backup::{EXTENSION, SnapshotHeader};
 const UNFINISHED: &str = "part";
 /// The longest delay between finding a snapshot file expired and deleting it. It leaves time to
 /// correct a clock that ran ahead.
-const PAUSE: Duration = Duration::from_secs(24 * 3600);
+const PAUSE: Duration = Duration::from_hours(24);
 /// How far in the future a file's date may be and still count as now, because clocks are sometimes
 /// set back a little.
-const CLOCK_SET_BACK_TOLERANCE: Duration = Duration::from_secs(3600);
+const CLOCK_SET_BACK_TOLERANCE: Duration = Duration::from_hours(1);
 /// The time without a write after which another vault's unfinished file counts as abandoned.
-const ABANDONED_AFTER: Duration = Duration::from_secs(6 * 3600);
+const ABANDONED_AFTER: Duration = Duration::from_hours(6);
 
 /// A snapshot file that should be deleted.
 #[derive(Debug)]
@@ -387,7 +387,7 @@ mod tests {
     use super::*;
 
     const OURS: ClusterId = ClusterId([1; 16]);
-    const DAY: Duration = Duration::from_secs(86_400);
+    const DAY: Duration = Duration::from_hours(24);
 
     fn jurisdiction(text: &str) -> Jurisdiction {
         text.parse().expect("a code")

@@ -129,7 +129,7 @@ mod tests {
     fn the_date_is_that_of_the_newest_file_or_zero() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("FR-20260101T000000Z-9.bwsave");
-        let then = SystemTime::now() - Duration::from_secs(7200);
+        let then = SystemTime::now() - Duration::from_hours(2);
         let file = std::fs::File::create(&path);
         file.and_then(|file| file.set_modified(then)).expect("aged");
         let progress = Progress::default();

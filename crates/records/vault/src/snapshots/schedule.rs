@@ -247,13 +247,13 @@ mod tests {
 
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
         let newest = newest_files(&files);
-        assert!(!is_due(&newest, shard, Duration::from_secs(60)));
+        assert!(!is_due(&newest, shard, Duration::from_mins(1)));
         assert!(is_due(&newest, shard, Duration::ZERO));
-        assert!(is_due(&newest, None, Duration::from_secs(60)));
+        assert!(is_due(&newest, None, Duration::from_mins(1)));
 
         let unreadable = folder.path().join("FR-20260104T000000Z-12.bwsave");
         let newest = BTreeMap::from([("FR", &unreadable)]);
-        assert!(is_due(&newest, shard, Duration::from_secs(60)));
+        assert!(is_due(&newest, shard, Duration::from_mins(1)));
     }
 
     /// After a clock that was months ahead is corrected, the next snapshot is not postponed, and it
@@ -270,12 +270,12 @@ mod tests {
         let ahead = write(1, 9);
         let file = std::fs::File::options().write(true).open(&ahead);
 
-        let then = SystemTime::now() + Duration::from_secs(90 * 86_400);
+        let then = SystemTime::now() + Duration::from_hours(90 * 24);
         file.and_then(|file| file.set_modified(then))
             .expect("dated");
 
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
-        let hour = Duration::from_secs(3600);
+        let hour = Duration::from_hours(1);
         let files = snapshot_files(folder.path()).expect("listed");
         assert!(is_due(&newest_files(&files), shard, hour));
 

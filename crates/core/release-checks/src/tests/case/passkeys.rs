@@ -21,7 +21,7 @@ use crate::checks::PolicyRefusal;
 use crate::refusal::ReleaseRefusal;
 
 /// The default wait after a signature by passkey, when the trust file sets none.
-const WAIT: Duration = Duration::from_secs(600);
+const WAIT: Duration = Duration::from_mins(10);
 const ESCALATED: AssessedDisposition = AssessedDisposition::Escalate { rule: 12 };
 
 /// Returns a case that is escalated to the rights panel. The panel member `rosa` also has a

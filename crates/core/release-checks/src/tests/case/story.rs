@@ -25,7 +25,7 @@ use crate::refusal::ReleaseRefusal;
 
 pub(super) const POLICY: &str = include_str!("../../../../../../config/policies/FR.toml");
 pub(super) const CONTACT: &str = "+33 1 99 00 12 34";
-pub(super) const HOUR: Duration = Duration::from_secs(3600);
+pub(super) const HOUR: Duration = Duration::from_hours(1);
 
 pub(super) const ORDER: &str = r#"{
   "forum": "FR", "instrument": "requisition", "legal_basis": "CPP 60-1",

@@ -170,7 +170,7 @@ pub(crate) fn offered_body(
         .map(|(member, keys)| member.keys.offer(draft, trust, keys).unwrap())
         .collect();
 
-    let day = Duration::from_secs(86_400);
+    let day = Duration::from_hours(24);
     let period = Period {
         not_before: NOON.minus(day),
         not_after: NOON.plus(day),

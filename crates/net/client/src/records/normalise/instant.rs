@@ -19,7 +19,7 @@ use super::written_time::{self, WrittenDate, WrittenTime};
 use super::{Code, fault};
 
 /// How far a backend's clock may be ahead of the edge's.
-const MAX_CLOCK_LEAD: Duration = Duration::from_secs(5 * 60);
+const MAX_CLOCK_LEAD: Duration = Duration::from_mins(5);
 /// The start of 1990, in Unix seconds. No service has records from before it. Such a time is the
 /// result of a mistake, such as reading seconds as milliseconds, which gives January 1970.
 const EARLIEST_SECONDS: u64 = 631_152_000;

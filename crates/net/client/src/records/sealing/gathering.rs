@@ -175,7 +175,7 @@ mod tests {
     use super::*;
 
     /// With this, no wait ends by its time limit.
-    const FOR_EVER: Duration = Duration::from_secs(36_000);
+    const FOR_EVER: Duration = Duration::from_hours(10);
 
     /// Lets the gatherer run until it waits. The tests have one thread, so this is not a race.
     async fn pause() {
@@ -262,7 +262,7 @@ mod tests {
 
         let _unanswered = stuck.expect(&[1, 2]);
         gatherer.submit(vec![other.job(1)]);
-        let next = tokio::time::timeout(Duration::from_secs(60), other.1.recv()).await;
+        let next = tokio::time::timeout(Duration::from_mins(1), other.1.recv()).await;
         assert!(matches!(next, Ok(Some(_))));
 
         // From now on, the stuck group's calls take no part in the waves.

@@ -31,7 +31,7 @@ use crate::records::unconfirmed::UnconfirmedBlocks;
 /// How long to wait for a session to be confirmed. The shard marks it as failed after 60 seconds.
 const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(65);
 /// How long a verified key certificate is cached before it is read again.
-const CERTIFICATE_AGE: Duration = Duration::from_secs(60);
+const CERTIFICATE_AGE: Duration = Duration::from_mins(1);
 /// The pause before opening another session when the shard's clock and the edge's are in different
 /// key periods. Synchronised clocks differ by less than this.
 const PERIOD_PAUSE: Duration = Duration::from_millis(500);

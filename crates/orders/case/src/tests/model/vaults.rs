@@ -34,7 +34,7 @@ impl Request {
     }
 
     pub(super) fn standing(&self, request: RequestId, is_due: bool) -> RequestStanding {
-        let deadline = self.at.plus(Duration::from_secs(240 * 3600));
+        let deadline = self.at.plus(Duration::from_hours(10 * 24));
         let step = match self.state {
             RequestState::Incomplete => Some(PendingStep::Correction(
                 Correction::Transcription(self.by.clone()),

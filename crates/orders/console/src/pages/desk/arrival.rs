@@ -29,7 +29,7 @@ use crate::visit::{Fields, PathParameters, Visit};
 /// because `bailiwick-order-files` limits the work that a file can cause.
 const PARSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long an attempt to enter an order counts as its first entry while no request exists.
-const ENTRY_TIME: Duration = Duration::from_secs(600);
+const ENTRY_TIME: Duration = Duration::from_mins(10);
 /// The maximum length of an arrival's title, in characters.
 const MAX_TITLE_CHARS: usize = 200;
 

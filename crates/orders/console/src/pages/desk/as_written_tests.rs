@@ -192,7 +192,7 @@ async fn an_open_period_ends_at_the_issue() {
         assert_says(&page, &["the time before it is not searched"]);
 
         let scope = clerk.order().await.scope;
-        let start = at(end).minus(Duration::from_secs(266_400 * 60));
+        let start = at(end).minus(Duration::from_hours(185 * 24));
         assert_eq!(
             (scope.to, scope.unsearched_before()),
             (at(end), Some(start))
@@ -287,7 +287,7 @@ async fn a_period_until_today_ends_at_the_first_entry() {
         assert_eq!(order.scope.to.minute().0, entry.minute().0 + 1);
 
         // An hour after the first entry, the period has not grown.
-        let hour = Duration::from_secs(3600);
+        let hour = Duration::from_hours(1);
         {
             let mut arrivals = clerk.desk.inbox.arrivals.lock().expect("unpoisoned");
             let notes = &mut arrivals[0].0.notes;

@@ -15,7 +15,7 @@ use super::until::{PERIOD_END, PERIOD_START};
 /// The field of an order that says how the original describes the period.
 pub(super) const EXTENT: &str = "scope.extent";
 
-const MINUTE: Duration = Duration::from_secs(60);
+const MINUTE: Duration = Duration::from_mins(1);
 
 /// When an order was issued.
 #[derive(Clone, Copy)]

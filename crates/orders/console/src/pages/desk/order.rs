@@ -52,7 +52,7 @@ const INVALID_ORDER_STATUS: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
 const SEAL_WAIT: Duration = Duration::from_secs(20);
 /// The time of a verification is rounded up to this, so that a reloaded page finds its result and
 /// does not start it again.
-const SEAL_TIME_STEP: Duration = Duration::from_secs(600);
+const SEAL_TIME_STEP: Duration = Duration::from_mins(10);
 /// The query of an order's page after an upload whose time of arrival was not saved.
 pub(super) const TIME_IGNORED: &str = "ignored=time";
 /// The query of an order's page after an attempt to enter the order from an outdated page.

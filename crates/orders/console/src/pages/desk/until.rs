@@ -17,14 +17,14 @@ pub(super) const PERIOD_END: &str = "scope.to";
 /// The fields of an order that say until when something lasts.
 pub(super) const FIELDS: [&str; 3] = [PERIOD_END, "valid_until", "gag_until"];
 
-const DAY: Duration = Duration::from_secs(86_400);
-const HOUR: Duration = Duration::from_secs(3600);
+const DAY: Duration = Duration::from_hours(24);
+const HOUR: Duration = Duration::from_hours(1);
 
 /// Parses a day, a minute or a second in UTC. Returns its start and its length.
 fn parse_span(text: &str) -> Option<(Timestamp, Duration)> {
     let (rest, length) = match text.len() {
         10 => ("T00:00:00Z", DAY),
-        16 => (":00Z", Duration::from_secs(60)),
+        16 => (":00Z", Duration::from_mins(1)),
         19 => ("Z", Duration::from_secs(1)),
         _ => return None,
     };

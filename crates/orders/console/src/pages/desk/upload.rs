@@ -14,7 +14,7 @@ use crate::page_error::PageError;
 /// The maximum number of bytes that a browser may send before the connection is closed.
 pub(super) const DISCARDED: usize = 64 << 20;
 /// The timeout for an upload.
-const UPLOAD_TIMEOUT: Duration = Duration::from_secs(120);
+const UPLOAD_TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The content of a submitted multipart form.
 #[derive(Default)]

@@ -17,7 +17,7 @@ use bailiwick_order_files::superseded;
 use super::*;
 
 const STRANGER: &str = "stranger@example.org";
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 fn about(cases: &[Digest], address: &str) -> Incoming {
     Incoming {

@@ -64,10 +64,10 @@ pub struct DrillOptions {
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The length of the time window that the order of a drill (a test disclosure) asks for. The window
 /// ends when the drill starts, and the drill's record lies in its middle.
-const WINDOW: Duration = Duration::from_secs(600);
+const WINDOW: Duration = Duration::from_mins(10);
 /// The margin of the order's validity: it is dated an hour ago, and expires an hour after the
 /// drill's deadline.
-const HOUR: Duration = Duration::from_secs(3600);
+const HOUR: Duration = Duration::from_hours(1);
 
 /// The keys of a desk's configuration that make up a profile.
 const DESK_PROFILE_KEYS: [&str; 8] = [

@@ -104,10 +104,10 @@ fn a_new_pseudonym_key_starts_after_the_given_hours() {
     set_up(root);
 
     let renew = "org renew --new-pseudonym-key --dir @p --after-hours";
-    let delay = Duration::from_secs(3 * 3600);
+    let delay = Duration::from_hours(3);
     let earliest = bailiwick_client::now().plus(delay).minute();
     command(root, &format!("{renew} 3")).unwrap();
-    let latest = bailiwick_client::now().plus(delay + Duration::from_secs(60));
+    let latest = bailiwick_client::now().plus(delay + Duration::from_mins(1));
 
     let [key] = &signed_bundle(root, "p").own.pseudonym_successors[..] else {
         panic!("the roster must have one new key");

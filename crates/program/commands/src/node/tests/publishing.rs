@@ -14,7 +14,7 @@ use tokio::sync::watch;
 
 use super::*;
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 fn turn_on(root: &Path, side: &str) {
     let path = root.join(side).join("settings.toml");

@@ -51,7 +51,7 @@ const ENDINGS_PER_INSTANT: usize = 8;
 const ROWS_WHILE_AWAITING: usize = 512;
 /// How long after the declaration of a theft an edge may still store a copy of the thief's event.
 /// The partitions take the declaration one after another, and the copy's call can be repeated.
-const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
+const COPIES_ARRIVE_WITHIN: Duration = Duration::from_mins(3);
 /// The length of the hash of its subject with which an ending's key begins.
 pub(super) const PREFIX_BYTES: usize = 16;
 /// A minute that is later than that of every record.

@@ -29,8 +29,8 @@ use crate::orders::{ticket, validated};
 use crate::world::{DAY, World, edge_key, identity, name, slot, subject};
 use crate::{holds, retractions};
 
-const MINUTE: Duration = Duration::from_secs(60);
-const HOUR: Duration = Duration::from_secs(3600);
+const MINUTE: Duration = Duration::from_mins(1);
+const HOUR: Duration = Duration::from_hours(1);
 const SECOND: Duration = Duration::from_secs(1);
 /// The number of orders in two busy days, and of the users whom they are about.
 const ORDERS: usize = 45;

@@ -23,7 +23,7 @@ use zeroize::Zeroizing;
 use super::request::{Entry, LastingFault, OBJECT_BYTES, PAUSES_MS, retry};
 
 /// How long a signed request is valid, which is also how far the vault's clock may be behind.
-const SIGNATURE_VALIDITY: Duration = Duration::from_secs(900);
+const SIGNATURE_VALIDITY: Duration = Duration::from_mins(15);
 /// The largest answer that is not an object. A page lists 1,000 names of at most 3 KiB each.
 const PAGE_BYTES: usize = 4 << 20;
 /// The most pages of one listing. They hold two months of a group that writes every second.

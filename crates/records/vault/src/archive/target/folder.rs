@@ -18,7 +18,7 @@ use crate::lock;
 use crate::snapshots::space;
 
 /// The time limit of one call.
-const DEADLINE: Duration = Duration::from_secs(60);
+const DEADLINE: Duration = Duration::from_mins(1);
 /// The most threads that a disk which hangs can tie up.
 const THREADS: usize = 4;
 

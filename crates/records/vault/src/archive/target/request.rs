@@ -11,7 +11,7 @@ pub(super) const PAUSES_MS: &[u64] = &[250, 1000, 5000];
 /// The same for a download by a restore, which would otherwise begin again from nothing.
 pub(super) const RESTORE_PAUSES_MS: &[u64] = &[250, 1000, 5000, 15_000, 30_000, 60_000];
 /// How long a part of a base is sent again, because a failure would repeat all earlier parts.
-pub(super) const BASE_PATIENCE: Duration = Duration::from_secs(10 * 60);
+pub(super) const BASE_PATIENCE: Duration = Duration::from_mins(10);
 /// The pause between two rounds of attempts to send such a part.
 pub(super) const BASE_PAUSE: Duration = Duration::from_secs(2);
 

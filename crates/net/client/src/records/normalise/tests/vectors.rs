@@ -240,7 +240,7 @@ proptest! {
 #[test]
 fn an_instant_is_taken_up_to_five_minutes_ahead() {
     let mut record = ip("8.8.8.8", Some(1));
-    let lead = now().plus(std::time::Duration::from_secs(300));
+    let lead = now().plus(std::time::Duration::from_mins(5));
     record.ip.as_mut().expect("an observation").seen_at = lead.to_string();
     assert!(run(record, &rules()).is_ok());
 }

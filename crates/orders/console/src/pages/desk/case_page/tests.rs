@@ -65,7 +65,7 @@ async fn changed_case(
             id: part,
             state,
             waits_for: Vec::new(),
-            lapses: clock::now().plus(Duration::from_secs(3600)).into(),
+            lapses: clock::now().plus(Duration::from_hours(1)).into(),
             unsent: Some(true),
             ..request()
         });
@@ -258,7 +258,7 @@ async fn list_with(world: &World, cookie: &str, id: Digest, state: RequestState)
         id: APPROVED,
         state,
         waits_for: Vec::new(),
-        lapses: clock::now().plus(Duration::from_secs(3600)).into(),
+        lapses: clock::now().plus(Duration::from_hours(1)).into(),
         unsent: Some(true),
         ..request()
     });

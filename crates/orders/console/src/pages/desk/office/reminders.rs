@@ -18,9 +18,9 @@ use crate::words::office::{holds as w, register, retractions as retraction_words
 use crate::words::{cases, desk};
 
 /// How long before its end a hold is listed.
-const NOTICE: Duration = Duration::from_secs(7 * 24 * 3600);
+const NOTICE: Duration = Duration::from_hours(7 * 24);
 /// How long a hold may wait for reviewers before clerks are asked to remind them.
-const PATIENCE: Duration = Duration::from_secs(3600);
+const PATIENCE: Duration = Duration::from_hours(1);
 
 /// A hold or a change that needs the user's attention.
 pub(crate) struct Reminder {

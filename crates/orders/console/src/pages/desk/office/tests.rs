@@ -30,7 +30,7 @@ use crate::words::Text;
 use crate::words::office::{accounts, erasure, forms, holds, register, report};
 
 const ID: HoldId = HoldId([7; 32]);
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 
 fn germany() -> Jurisdiction {
     "DE".parse().expect("a state")

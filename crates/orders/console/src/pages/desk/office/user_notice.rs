@@ -28,7 +28,7 @@ use crate::words::office::{accounts, user_notice as w};
 use crate::words::{Text, case, cases, queue};
 
 /// How much later than in UTC a day ends in the last time zone.
-const LAST_ZONE: Duration = Duration::from_secs(12 * 3600);
+const LAST_ZONE: Duration = Duration::from_hours(12);
 
 /// Returns the time at which a typed day has ended everywhere, so that the court's time zone does
 /// not matter.

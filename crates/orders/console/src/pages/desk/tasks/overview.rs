@@ -23,7 +23,7 @@ use crate::pages::{Shell, page};
 use crate::visit::Visit;
 use crate::words::{self, Text, cases, overview};
 
-const DAY: Duration = Duration::from_secs(24 * 3600);
+const DAY: Duration = Duration::from_hours(24);
 /// Each column's value in a URL, and its heading. The last one is the sum of the others.
 const COLUMNS: [(&str, Text); 4] = [
     ("overdue", overview::OVERDUE),

@@ -17,7 +17,7 @@ use bailiwick_vault::calls::READ_RESIDENCY;
 use super::{Admin, entry_of};
 
 /// How long the command waits for the new groups.
-const READY_WITHIN: Duration = Duration::from_secs(5 * 60);
+const READY_WITHIN: Duration = Duration::from_mins(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 impl Admin<'_> {
