@@ -164,8 +164,8 @@ impl Bundle {
         // later.
         for key in ["budget", "second_look", "unfreeze_signers", "cosignatures"] {
             if tables
-                .windows(2)
-                .all(|pair| pair[0].1.get(key) == pair[1].1.get(key))
+                .array_windows()
+                .all(|[(_, first), (_, next)]| first.get(key) == next.get(key))
             {
                 settings.extend(
                     tables

@@ -271,7 +271,7 @@ fn digits_as_text(text: &str) -> Option<&str> {
         .and_then(|rest| rest.strip_suffix('"'))
         .or_else(|| {
             let quoted = text.strip_prefix('\'')?;
-            let digits = quoted.strip_prefix('+').unwrap_or(quoted);
+            let digits = quoted.trim_prefix('+');
             digits
                 .starts_with(|c: char| c.is_ascii_digit())
                 .then_some(quoted)

@@ -59,5 +59,5 @@ impl DoubtfulEnd {
 /// Formats an RFC 3339 minute for a letter.
 fn format_minute(minute: &str) -> String {
     let time = minute.replacen('T', " ", 1);
-    time.strip_suffix(":00Z").unwrap_or(&time).to_owned()
+    time.trim_suffix(":00Z").to_owned()
 }

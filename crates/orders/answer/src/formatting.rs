@@ -39,7 +39,7 @@ pub(crate) fn format_instant(text: &str) -> String {
 /// Formats an RFC 3339 time in UTC for people, without its seconds if they are zero.
 pub(crate) fn format_briefly(text: &str) -> String {
     let text = format_instant(text);
-    text.strip_suffix(":00").unwrap_or(&text).to_owned()
+    text.trim_suffix(":00").to_owned()
 }
 
 /// Formats a time for people, without its seconds if they are zero.

@@ -40,7 +40,7 @@ pub(crate) fn first_certificate(file: &[u8]) -> Option<Vec<u8>> {
 /// certificate, which is often the issuer's.
 fn up_to_first(file: &[u8]) -> &[u8] {
     // Some editors put a byte order mark before the first line.
-    let file = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
+    let file = file.trim_prefix(b"\xef\xbb\xbf");
     let ends = |line: &[u8]| {
         let has = |words: &[u8]| line.windows(words.len()).any(|part| part == words);
         has(b"-END ") && has(b"CERTIFICATE-")

@@ -271,8 +271,8 @@ impl Searched {
     /// under different keys. A result of [`FoundFile::people_of`] lists each account once.
     pub fn mixes_keys(&self) -> bool {
         self.people
-            .windows(2)
-            .any(|pair| pair[0].key != pair[1].key)
+            .array_windows()
+            .any(|[first, next]| first.key != next.key)
     }
 
     /// Returns whether the user must choose among the people.

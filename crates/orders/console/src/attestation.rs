@@ -61,7 +61,7 @@ fn convert(key: &Item<'_>) -> Option<PasskeyKey> {
         (EDDSA, Some(6)) => PasskeyKey::EdDsa(bytes(-2)?.try_into().ok()?),
         (RS256, None) if bytes(-2)? == [1, 0, 1] => {
             let modulus = bytes(-1)?;
-            PasskeyKey::Rs256(modulus.strip_prefix(&[0]).unwrap_or(modulus).to_vec())
+            PasskeyKey::Rs256(modulus.trim_prefix(&[0]).to_vec())
         }
         _ => return None,
     };

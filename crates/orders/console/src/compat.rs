@@ -21,7 +21,7 @@ pub(crate) fn short_title(arrival: &ArrivalDetail) -> String {
 /// Returns a listed case's title without its number, and without a verified sender.
 pub(crate) fn subject(case: &CaseTasks) -> &str {
     let number = format!("[{}] ", case.number);
-    let title = case.title.strip_prefix(&number).unwrap_or(&case.title);
+    let title = case.title.trim_prefix(&number);
     match title.split_once(">: ") {
         Some((_, subject)) if case.sender.is_some() => subject,
         _ => title,

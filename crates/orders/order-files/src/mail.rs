@@ -265,7 +265,7 @@ fn sender(message: &Message<'_>) -> String {
 }
 
 fn without_mark(file: &[u8]) -> &[u8] {
-    file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file)
+    file.trim_prefix(b"\xef\xbb\xbf")
 }
 
 /// Returns whether a file begins with e-mail headers that include `From`. This check is needed

@@ -32,7 +32,7 @@ pub fn unpack(file: &[u8]) -> Option<Vec<u8>> {
 
 /// Returns a message as BER, decoding it first if it is PEM or plain base64.
 pub(crate) fn without_armour(file: &[u8]) -> Cow<'_, [u8]> {
-    let text = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
+    let text = file.trim_prefix(b"\xef\xbb\xbf");
     let text = text.trim_ascii();
 
     // A message starts with a `SEQUENCE`, whose tag is `M` in base64.

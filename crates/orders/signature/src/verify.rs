@@ -300,7 +300,7 @@ fn verify_pdf(
 /// Explains why a file cannot be verified although it is, or may be, signed. Returns `None` if it
 /// has no sign of a signature.
 fn unsupported_format_refusal(file: &[u8]) -> Option<SignatureRefusal> {
-    let text = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
+    let text = file.trim_prefix(b"\xef\xbb\xbf");
     if text.trim_ascii_start().starts_with(b"<") && contains(text, XML_SIGNATURES) {
         return Some(SignatureRefusal::InXml);
     }

@@ -57,8 +57,8 @@ impl Period {
         (1..=CERTIFICATE_PERIODS).contains(&periods.len())
             && periods.iter().all(is_within)
             && periods
-                .windows(2)
-                .all(|pair| pair[0].not_after <= pair[1].not_before)
+                .array_windows()
+                .all(|[earlier, later]| earlier.not_after <= later.not_before)
     }
 }
 

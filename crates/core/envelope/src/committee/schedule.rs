@@ -339,8 +339,8 @@ mod tests {
         assert_eq!(planned.len(), 31);
         assert!(
             planned
-                .windows(2)
-                .all(|pair| pair[0].not_after == pair[1].not_before)
+                .array_windows()
+                .all(|[earlier, later]| earlier.not_after == later.not_before)
         );
 
         for period in &planned {

@@ -215,7 +215,7 @@ fn der_to_fixed_signature(der: &[u8]) -> Option<[u8; 64]> {
     let (halves, _) = fixed.as_chunks_mut::<32>();
     for (half, number) in halves.iter_mut().zip([r, s]) {
         // DER adds a leading zero before a high bit to mark the number as positive.
-        let number = number.strip_prefix(&[0]).unwrap_or(number);
+        let number = number.trim_prefix(&[0]);
         let start = half.len().checked_sub(number.len())?;
         half[start..].copy_from_slice(number);
     }

@@ -71,7 +71,7 @@ enum Value {
 fn read(text: &[u8]) -> Option<BTreeMap<String, Value>> {
     std::str::from_utf8(text).ok()?;
     let mut reader = Reader {
-        rest: text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text),
+        rest: text.trim_prefix(BYTE_ORDER_MARK),
     };
     let fields = reader.read_object(DEPTH)?;
     reader.rest.trim_ascii().is_empty().then_some(fields)

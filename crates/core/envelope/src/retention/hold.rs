@@ -368,7 +368,7 @@ fn check_hold_quorum(
 
     let mut persons: Vec<&&Name> = seats.values().collect();
     persons.sort_unstable();
-    let has_duplicate = persons.windows(2).any(|pair| pair[0] == pair[1]);
+    let has_duplicate = persons.array_windows().any(|[first, next]| first == next);
     if has_duplicate || persons.iter().any(|person| **person == entered_by) {
         return Err(HoldError::SamePerson);
     }

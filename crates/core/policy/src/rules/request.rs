@@ -55,7 +55,8 @@ fn overlaps(scope: &[ScopeLine]) -> bool {
     }
     windows.values_mut().any(|list| {
         list.sort_unstable();
-        list.windows(2).any(|pair| pair[1].0 < pair[0].1)
+        list.array_windows()
+            .any(|[earlier, later]| later.0 < earlier.1)
     })
 }
 

@@ -43,7 +43,7 @@ impl From<&Refusal> for VaultRefusal {
             },
             Refusal::NotFound(text) => match text.strip_prefix(MISSING_GROUP.0) {
                 Some(rest) => {
-                    let group = rest.strip_suffix(MISSING_GROUP.1).unwrap_or(rest);
+                    let group = rest.trim_suffix(MISSING_GROUP.1);
                     Self::GroupNotRunning(group.to_owned())
                 }
                 None => Self::NotFound(text.clone()),

@@ -135,7 +135,7 @@ pub(crate) fn decode_text(bytes: &[u8]) -> Option<String> {
         [0xff, 0xfe, rest @ ..] => (rest, false),
         [0xfe, 0xff, rest @ ..] => (rest, true),
         _ => {
-            let text = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+            let text = bytes.trim_prefix(b"\xef\xbb\xbf");
             return String::from_utf8(text.to_vec()).ok();
         }
     };

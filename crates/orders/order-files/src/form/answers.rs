@@ -91,7 +91,7 @@ impl Answers {
                 continue;
             }
             let path = line.path.split('[').next().unwrap_or_default();
-            let key = path.strip_prefix("order.").unwrap_or(path);
+            let key = path.trim_prefix("order.");
             self.own
                 .set(key, text)
                 .map_err(|error| ReadError::field(OWN, error.to_string()))?;

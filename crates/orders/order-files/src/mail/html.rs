@@ -114,7 +114,7 @@ impl<'a> Writer<'a> {
             return;
         };
         let shown = self.text[start..].trim();
-        if shown != address.strip_prefix("mailto:").unwrap_or(address) {
+        if shown != address.trim_prefix("mailto:") {
             let separator = self.separator.take();
             self.write(&format!(" <{address}>"));
             self.separator = separator;

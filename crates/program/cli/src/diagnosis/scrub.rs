@@ -73,7 +73,7 @@ fn address_of(word: &str) -> Option<IpAddr> {
 /// Returns whether `word` is a run of digits as long as a phone number, with an optional leading
 /// `+`.
 fn is_number(word: &str) -> bool {
-    let digits = word.strip_prefix('+').unwrap_or(word);
+    let digits = word.trim_prefix('+');
     NUMBER_DIGITS.contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 

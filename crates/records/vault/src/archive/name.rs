@@ -171,7 +171,7 @@ pub(super) struct StoredFile<'a> {
 impl<'a> StoredFile<'a> {
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         let (cluster, rest) = text.split_once('/')?;
-        let rest = rest.strip_prefix("parts/").unwrap_or(rest);
+        let rest = rest.trim_prefix("parts/");
         let (subject, name) = rest.split_once('/')?;
         Some(Self {
             cluster: cluster.parse().ok()?,

@@ -260,7 +260,7 @@ impl Inspection {
         let parts: Vec<&str> = name.split('/').collect();
         match parts.as_slice() {
             // Allow the `.new` suffix, because a running vault may be rewriting one of these files.
-            [own] if OWN_FILES.contains(&own.strip_suffix(".new").unwrap_or(own)) => {}
+            [own] if OWN_FILES.contains(&own.trim_suffix(".new")) => {}
             ["wal", segment] if segment.ends_with(".wal") || segment.ends_with(SET_ASIDE) => {
                 self.segment(name)?
             }

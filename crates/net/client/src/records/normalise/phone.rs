@@ -92,7 +92,7 @@ fn plan_of_either_form(digits: &str) -> Plan {
 /// script, and in national format.
 pub fn may_be_phone(text: &str) -> bool {
     let text = account::plain(text);
-    let number = text.strip_prefix('+').unwrap_or(text);
+    let number = text.trim_prefix('+');
     let is_number = |sign: char| sign.is_numeric() || is_separator(sign) || is_typed_between(sign);
     let digits = number.chars().filter(|sign| sign.is_numeric()).count();
     if !number.chars().all(is_number) || !(MIN_DIGITS..=MAX_DIGITS + 2).contains(&digits) {
@@ -141,7 +141,7 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
         return Err((Code::Digits, "only the digits 0 to 9 are accepted"));
     }
 
-    let number = text.strip_prefix('+').unwrap_or(text);
+    let number = text.trim_prefix('+');
     if is_rounded(number) {
         let message = "a spreadsheet has rounded this number and lost its last digits: export the \
                        column as text";
@@ -149,7 +149,7 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
     }
 
     // A trailing `.0` comes from a column that was stored as floating-point numbers.
-    let number = number.strip_suffix(".0").unwrap_or(number);
+    let number = number.trim_suffix(".0");
     if let Some(fault) = foreign(number) {
         return Err(fault);
     }

@@ -133,7 +133,7 @@ impl WrittenDate {
         };
 
         // Web server logs put a colon between the date and the time.
-        Some((date, rest.strip_prefix(':').unwrap_or(rest)))
+        Some((date, rest.trim_prefix(':')))
     }
 
     /// Parses a date whose numbers are separated by dots, and returns it with the rest of the text.
@@ -269,7 +269,7 @@ fn latin_half(text: &str) -> Option<(Half, &str)> {
     };
     let meridiem = rest.strip_prefix('.').map_or(rest, str::trim_start);
     let rest = meridiem.strip_prefix(['M', 'm'])?;
-    Some((half, rest.strip_prefix('.').unwrap_or(rest)))
+    Some((half, rest.trim_prefix('.')))
 }
 
 fn time_of_day(clock: &str, half: Option<Half>) -> Option<Time> {

@@ -262,9 +262,9 @@ pub fn check(
 /// so they can only be compared with each other.
 fn check_larger_checkpoints(notes: &[&Note]) -> Vec<Finding> {
     let forked = notes
-        .windows(2)
-        .filter(|pair| pair[0].size == pair[1].size && pair[0].root != pair[1].root)
-        .map(|pair| Finding::Remembered { size: pair[0].size });
+        .array_windows()
+        .filter(|[first, next]| first.size == next.size && first.root != next.root)
+        .map(|[first, _]| Finding::Remembered { size: first.size });
     let behind = notes
         .iter()
         .rfind(|note| note.is_remembered)

@@ -262,13 +262,13 @@ impl Round<'_> {
     fn compare_unseen(&self, mut unseen: Vec<SignedCheckpoint>) -> Result<(), MirrorError> {
         unseen.retain(|note| note.checkpoint().origin == self.offered.checkpoint().origin);
         unseen.sort_by_key(|note| note.checkpoint().size);
-        for pair in unseen.windows(2) {
-            let earlier = pair[0].checkpoint();
-            let other = pair[1].checkpoint();
+        for [held, next] in unseen.array_windows() {
+            let earlier = held.checkpoint();
+            let other = next.checkpoint();
             if earlier.size == other.size && earlier.root != other.root {
                 let fork = Fork {
-                    held: pair[0].clone(),
-                    offered: pair[1].clone(),
+                    held: held.clone(),
+                    offered: next.clone(),
                     changes: Vec::new(),
                 };
                 self.keep_evidence(&fork, None)?;
