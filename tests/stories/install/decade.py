@@ -156,9 +156,7 @@ def main():
         cluster.describe_failure()
         raise
     finally:
-        for process in [process for host in cluster.hosts.values() for process in [*host.services.values(), host.holder]]:
-            process.kill()
-            process.wait()
+        cluster.kill()
     print(f"== the run took {time.monotonic() - began:.0f} s")
 
 

@@ -20,7 +20,6 @@ from follow import REPOSITORY, UNITS, WORK, Host, Reader, ip, read_guide, requir
 HOUR, DAY = 3600, 86400
 PATIENCE = 180
 COMMITTEES = {"provider": "workflow", "counsel": "legal-review"}
-QUORUM = 3
 # Every host sees this folder. It has the clock, the program and the disk for the backups.
 SHARED = Path("/mnt")
 BACKUPS = SHARED / "backups/bailiwick"
@@ -90,6 +89,8 @@ class Backend(threading.Thread):
 
 class Installation:
     """The hosts, and who holds which office. All that a later run needs to go on is in `state` and on the hosts' disks."""
+
+    quorum = 3
 
     def __init__(self):
         self.hosts = {}
@@ -297,9 +298,9 @@ class Installation:
         waiting = self.state["handovers"].get(organisation, {}).get("successor")
         approvals = 0
         for approver, reviewer in sorted(slots, key=lambda slot: (slot[0] == waiting, -max(map(follow.NAMES.index, slot)))):
-            if approvals < QUORUM and self.hosts[approver].services:
+            if approvals < self.quorum and self.hosts[approver].services:
                 approvals += self.attempt(reviewer, f"set -o pipefail; bailiwick review approve {reference} 2>&1 | tail -n 4")[0] == 0
-        require(approvals == QUORUM, f"only {approvals} reviewers of {organisation} can approve")
+        require(approvals == self.quorum, f"only {approvals} reviewers of {organisation} can approve")
 
     def check_services(self):
         for host in self.hosts.values():
@@ -336,6 +337,11 @@ class Installation:
         for name, units in saved["units"].items():
             for unit in units:
                 self.hosts[name].start(unit)
+
+    def kill(self):
+        for process in [process for host in self.hosts.values() for process in [*host.services.values(), host.holder]]:
+            process.kill()
+            process.wait()
 
     def describe_failure(self):
         for name in self.hosts:
