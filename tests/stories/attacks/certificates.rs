@@ -1,6 +1,7 @@
 //! Tests that keys handed out by a rogue directory or a rogue operator are refused. Wherever a key
 //! certificate comes from, the verifier checks it against its own trust file.
 
+use std::assert_matches;
 use std::sync::{Arc, Mutex};
 
 use anyhow::{Context, ensure};
@@ -137,10 +138,7 @@ fn a_certificate_of_other_members_is_refused() {
     assert!(rogue.check_signed_by_its_members().is_ok(), "it is whole");
 
     let refused = rogue.verify(&trust()).expect_err("not the trusted members");
-    assert!(
-        matches!(refused, CertificateError::NotTrusted { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, CertificateError::NotTrusted { .. }, "{refused}");
 
     // One of the attacker's approvers sits among the real ones, in either committee.
     for role in Role::ALL {
@@ -168,10 +166,7 @@ fn a_certificate_of_other_members_is_refused() {
     let refused = unsigned
         .verify(&trust())
         .expect_err("one signature is forged");
-    assert!(
-        matches!(refused, CertificateError::Signature { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, CertificateError::Signature { .. }, "{refused}");
 }
 
 /// The quorums also come from the verifier's trust file, so a certificate with a lower quorum is

@@ -197,6 +197,8 @@ pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -204,10 +206,7 @@ mod tests {
         let sample = include_str!("../../../../config/policies/EU.toml");
         assert_eq!(admissions(sample), Vec::<String>::new());
         let lines = admissions(&sample.replace("# registered =", "registered ="));
-        assert!(
-            matches!(&lines[..], [line] if line.contains("of DE (court, prosecutor, police)")),
-            "{lines:?}"
-        );
+        assert_matches!(&lines[..], [line] if line.contains("of DE (court, prosecutor, police)"), "{lines:?}");
     }
 
     #[test]
@@ -215,10 +214,7 @@ mod tests {
         let sample = include_str!("../../../../config/policies/EU.toml");
         assert_eq!(victim_emergencies(sample), Vec::<String>::new());
         let lines = victim_emergencies(include_str!("../../../../config/policies/US.toml"));
-        assert!(
-            matches!(&lines[..], [line] if line.contains("(emergency-disclosure) about a victim")),
-            "{lines:?}"
-        );
+        assert_matches!(&lines[..], [line] if line.contains("(emergency-disclosure) about a victim"), "{lines:?}");
     }
 
     #[test]
@@ -231,10 +227,7 @@ mod tests {
             ("emergency_by_call_back", "rights panel"),
         ] {
             let lines = unsigned_emergencies(&ordinary.replace(&format!("# {setting}"), setting));
-            assert!(
-                matches!(&lines[..], [line] if line.contains("policy of DE") && line.contains(condition)),
-                "{lines:?}"
-            );
+            assert_matches!(&lines[..], [line] if line.contains("policy of DE") && line.contains(condition), "{lines:?}");
         }
     }
 }

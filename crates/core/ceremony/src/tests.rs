@@ -10,6 +10,7 @@ mod publishing;
 mod stolen_keys;
 mod successions;
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::roster::Departure;
@@ -557,10 +558,7 @@ fn counsel_is_shown_the_code_of_a_new_recipient() {
     let code = court.code().to_string();
     provider.admit(vec![court]);
     let details = counsel.accept(&provider.publish_roster()).details;
-    assert!(
-        matches!(&details[..], [line] if line.contains(&code)),
-        "{details:?}"
-    );
+    assert_matches!(&details[..], [line] if line.contains(&code), "{details:?}");
     assert!(
         counsel
             .accept(&provider.publish_roster())
@@ -684,10 +682,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
 fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     counsel.remove("legal-2", Departure::Stolen);
-    assert!(matches!(
-        counsel.publish(),
-        Err(CeremonyError::Incomplete { .. })
-    ));
+    assert_matches!(counsel.publish(), Err(CeremonyError::Incomplete { .. }));
 
     counsel.admit(vec![
         card(Kind::Approver, "legal-5"),

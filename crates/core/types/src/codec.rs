@@ -161,6 +161,8 @@ pub fn has_unknown_variant<Head: DeserializeOwned, Body: DeserializeOwned>(bytes
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -197,10 +199,10 @@ mod tests {
         assert!(std::ptr::eq(string, &bytes[12..]));
         assert!(decode_borrowed::<(u32, &[u8])>(&bytes[..14]).is_err());
         bytes.push(0);
-        assert!(matches!(
+        assert_matches!(
             decode_borrowed::<(u32, &[u8])>(&bytes),
             Err(CodecError::Trailing(1))
-        ));
+        );
     }
 
     /// Every encoded value must be readable again, so a value that is too long to decode is not
@@ -208,7 +210,7 @@ mod tests {
     #[test]
     fn nothing_is_encoded_that_would_not_decode() {
         let long = vec![7u8; DECODE_LIMIT + 1];
-        assert!(matches!(encode(&long), Err(CodecError::TooLong(_))));
+        assert_matches!(encode(&long), Err(CodecError::TooLong(_)));
         let bytes = encode_file(&long).expect("a file may be longer");
         assert_eq!(decode_file::<Vec<u8>>(&bytes).expect("and is read"), long);
     }
@@ -217,14 +219,8 @@ mod tests {
     fn trailing_bytes_and_length_bombs_are_errors() {
         let mut bytes = encode(&5u32).expect("encodes");
         bytes.push(0);
-        assert!(matches!(
-            decode::<u32>(&bytes),
-            Err(CodecError::Trailing(1))
-        ));
+        assert_matches!(decode::<u32>(&bytes), Err(CodecError::Trailing(1)));
         let bomb = encode(&u64::MAX).expect("encodes");
-        assert!(matches!(
-            decode::<Vec<u8>>(&bomb),
-            Err(CodecError::Decode(_))
-        ));
+        assert_matches!(decode::<Vec<u8>>(&bomb), Err(CodecError::Decode(_)));
     }
 }

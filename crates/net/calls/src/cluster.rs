@@ -926,18 +926,17 @@ fn next_pause(backoff: &mut Duration) -> Duration {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
     fn a_node_that_does_not_know_an_operation_is_not_reported_as_silent() {
         let failure = |error| AskError::Call(error).into_failure(Procedure::ReadServices, "vault");
-        assert!(matches!(
+        assert_matches!(
             SendError::new(failure(CallError::NotServed)),
             SendError::TooOld(_)
-        ));
-        assert!(matches!(
-            failure(CallError::Closed),
-            CallFailure::Deadline { .. }
-        ));
+        );
+        assert_matches!(failure(CallError::Closed), CallFailure::Deadline { .. });
     }
 }

@@ -368,6 +368,8 @@ pub(crate) fn call_error(payload: &Bytes) -> Result<CallError, FrameError> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn encode(frame: &Frame) -> BytesMut {
@@ -400,10 +402,10 @@ mod tests {
     #[test]
     fn malformed_frames_are_typed_errors() {
         let mut long = BytesMut::from(&u32::MAX.to_be_bytes()[..]);
-        assert!(matches!(
+        assert_matches!(
             decode(&mut long, FRAME_BYTES),
             Err(FrameError::TooLong { .. })
-        ));
+        );
 
         let mut short = BytesMut::from(&[0u8, 0, 0, 3][..]);
         assert_eq!(

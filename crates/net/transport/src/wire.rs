@@ -341,6 +341,8 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use futures::FutureExt;
     use tokio::io::duplex;
 
@@ -390,7 +392,7 @@ mod tests {
             let bytes = [&header[..], &vec![0; arrived]].concat();
             let mut reader = FrameReader::new(&bytes[..]);
             let read = reader.next(FRAME_BYTES, PATIENCE).await;
-            assert!(matches!(read, Err(ReadError::End)));
+            assert_matches!(read, Err(ReadError::End));
             assert_eq!(reader.body.capacity(), reserved * RESERVED_FRAME_BYTES);
         }
     }

@@ -342,6 +342,8 @@ fn parse_clock(word: &str) -> Option<(TimeOfDay, &str)> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn at(text: &str) -> Timestamp {
@@ -470,10 +472,7 @@ mod tests {
             "203.0.113.70, Port 70000, 21:14 MEZ",
             "0171 3920077, 21:14:50 MEZ",
         ] {
-            assert!(
-                matches!(read(text).reading, Reading::Ambiguous { .. }),
-                "{text}"
-            );
+            assert_matches!(read(text).reading, Reading::Ambiguous { .. }, "{text}");
         }
 
         for text in ["ada 21:14", "Иван 2", "+49 171 3920077", ""] {

@@ -113,6 +113,8 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use axum::body::Body;
     use axum::http::Request;
 
@@ -134,7 +136,7 @@ mod tests {
         }
         for directive in directives {
             for source in directive.split_whitespace().skip(1) {
-                assert!(matches!(source, "'none'" | "'self'"), "{directive}");
+                assert_matches!(source, "'none'" | "'self'", "{directive}");
             }
         }
     }

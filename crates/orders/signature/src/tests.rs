@@ -2,6 +2,7 @@
 //! comes from a test issuer.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+use std::assert_matches;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -125,17 +126,11 @@ fn trusted_issuer_identifies_the_signer() {
         assert_eq!(changed, SignatureRefusal::OtherDocument);
 
         let refusal = refused(ORDER, &TrustedCertificates::default(), now());
-        assert!(
-            matches!(refusal, SignatureRefusal::Untrusted(_)),
-            "{refusal}"
-        );
+        assert_matches!(refusal, SignatureRefusal::Untrusted(_), "{refusal}");
 
         let in_a_month = now().plus(Duration::from_hours(30 * 24));
         let expired = refused(ORDER, &trusted, in_a_month);
-        assert!(
-            matches!(expired, SignatureRefusal::NotValid(_)),
-            "{expired}"
-        );
+        assert_matches!(expired, SignatureRefusal::NotValid(_), "{expired}");
     }
 }
 
@@ -166,17 +161,11 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
     // An unknown signer is rejected before any hashing, because an attacker could send thousands of
     // signatures.
     let stranger = verify(b"another order", Some(&signature), &trusted_signers, now()).unwrap_err();
-    assert!(
-        matches!(stranger, SignatureRefusal::Untrusted(_)),
-        "{stranger}"
-    );
+    assert_matches!(stranger, SignatureRefusal::Untrusted(_), "{stranger}");
 
     for trusted in [trusted, trusted_signers] {
         let refused = verify(ORDER, Some(&signature), &trusted, now()).unwrap_err();
-        assert!(
-            matches!(refused, SignatureRefusal::Untrusted(_)),
-            "{refused}"
-        );
+        assert_matches!(refused, SignatureRefusal::Untrusted(_), "{refused}");
     }
 }
 
@@ -216,7 +205,7 @@ fn invalid_signatures_get_specific_errors() {
         now(),
     )
     .unwrap_err();
-    assert!(matches!(refused, SignatureRefusal::Purpose(_)), "{refused}");
+    assert_matches!(refused, SignatureRefusal::Purpose(_), "{refused}");
 
     let none = TrustedCertificates::read(b"-----BEGIN NOTHING-----");
     assert_eq!(none, Err(TrustedError::Malformed));
@@ -256,15 +245,12 @@ fn a_seal_counts_until_it_is_revoked() {
     for mut trusted in [trusted, court.trusted_certificates("seal"), trusted_signers] {
         trusted.add_revocation_list(&list).unwrap();
         let early = revocation(&trusted, 0).unwrap_err();
-        assert!(
-            matches!(early, SignatureRefusal::RevokedSince(_)),
-            "{early}"
-        );
+        assert_matches!(early, SignatureRefusal::RevokedSince(_), "{early}");
 
         // A revocation is permanent, so it still counts after the list has expired.
         for hours in [2, 30] {
             let refused = revocation(&trusted, hours).unwrap_err();
-            assert!(matches!(refused, SignatureRefusal::Revoked(_)), "{refused}");
+            assert_matches!(refused, SignatureRefusal::Revoked(_), "{refused}");
         }
     }
 

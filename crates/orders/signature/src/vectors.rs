@@ -3,6 +3,7 @@
 //! nine days, and the lists one.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_types::Timestamp;
@@ -67,18 +68,9 @@ fn an_attached_list_that_names_the_signer_outweighs_one_that_does_not() {
     };
 
     let damaged = &revoked[..revoked.len() / 2];
-    assert!(matches!(
-        check(&[damaged, &clear], 0),
-        Ok(Revocation::NotRevoked)
-    ));
-    assert!(matches!(
-        check(&[&clear, &revoked], 0),
-        Ok(Revocation::Unknown)
-    ));
-    assert!(matches!(
-        check(&[&clear, &revoked], 3),
-        Err(DistrustReason::Revoked)
-    ));
+    assert_matches!(check(&[damaged, &clear], 0), Ok(Revocation::NotRevoked));
+    assert_matches!(check(&[&clear, &revoked], 0), Ok(Revocation::Unknown));
+    assert_matches!(check(&[&clear, &revoked], 3), Err(DistrustReason::Revoked));
 }
 
 #[test]

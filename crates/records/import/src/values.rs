@@ -540,6 +540,8 @@ fn without_type_wrappers(value: Value) -> Value {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use std::assert_matches;
+
     use bailiwick_envelope::record::{IpEvent, TransportProtocol};
 
     use super::*;
@@ -678,6 +680,6 @@ mod tests {
         assert!(fault.to_string().contains("inside another"), "{fault}");
         let empty = "{\"records\":[]}".repeat(50_000);
         let read = objects(&format!("{empty}{{\"records\":[{NESTED}]}}"));
-        assert!(matches!(&read[..], [Ok(line)] if line.record.is_ok()));
+        assert_matches!(&read[..], [Ok(line)] if line.record.is_ok());
     }
 }

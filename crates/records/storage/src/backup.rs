@@ -318,6 +318,7 @@ impl DiskFile for Part {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::sync::Arc;
 
     use bailiwick_types::store::Table;
@@ -395,8 +396,9 @@ mod tests {
         newer[8] = 2;
         std::fs::write(&path, &newer).expect("written");
         let error = BackupFile::open(&path).expect_err("refused");
-        assert!(
-            matches!(error, BackupError::UnsupportedVersion { found: 2, .. }),
+        assert_matches!(
+            error,
+            BackupError::UnsupportedVersion { found: 2, .. },
             "{error}"
         );
     }

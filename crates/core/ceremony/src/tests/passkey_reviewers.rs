@@ -1,5 +1,7 @@
 //! Tests reviewers who have only passkeys.
 
+use std::assert_matches;
+
 use bailiwick_envelope::passkey::{Credential, PasskeyKey};
 
 use super::*;
@@ -159,6 +161,6 @@ fn the_reviewer_keeps_the_slot_and_may_not_leave_it_empty() {
     let roster = counsel.organisation.roster();
     assert_eq!(roster.missing(), ["a reviewer for legal-5"]);
     let former = &roster.former.last().unwrap().reviewers;
-    assert!(matches!(&former[..], [only] if only.key == identity("phone")));
+    assert_matches!(&former[..], [only] if only.key == identity("phone"));
     assert!(counsel.publish().is_err());
 }

@@ -327,6 +327,8 @@ canonical_serde!(PeriodIndex, Tombstones);
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::proposal::KeptDays;
     use crate::schedule::DAY;
@@ -440,7 +442,7 @@ mod tests {
         hidden.records.clear();
 
         let refused = hidden.verify(&subject, &whole);
-        assert!(matches!(refused, Err(IndexError::Bucket(_))));
+        assert_matches!(refused, Err(IndexError::Bucket(_)));
         let nobody = IndexedSubject {
             subject: SubjectPseudonym([7; 16]),
             ..subject

@@ -1,6 +1,7 @@
 //! Tests the signed objects of the legal process. Each has exactly one encoding, a signature that
 //! covers every field, and its own domain tag.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::{
@@ -432,7 +433,7 @@ fn a_changed_field_is_not_what_was_signed() {
     for change in changes {
         let mut changed = signed.clone();
         change(&mut changed);
-        assert!(matches!(changed.verify(), Err(TicketError::Signature(_))));
+        assert_matches!(changed.verify(), Err(TicketError::Signature(_)));
     }
 
     assert_eq!(unsigned_ticket().verify(), Err(TicketError::Unsigned));

@@ -1,5 +1,7 @@
 //! Tests the register of authorities: lookups, invalid files, and the digest of an entry.
 
+use std::assert_matches;
+
 use bailiwick_envelope::{Canonical, IdentityKey};
 use bailiwick_types::Timestamp;
 
@@ -188,10 +190,7 @@ fn invalid_register_is_rejected_by_field() {
         ),
     ] {
         let error = refused(from, to);
-        assert!(
-            matches!(&error, RegisterError::Form(text) if text.contains(said)),
-            "{error}"
-        );
+        assert_matches!(&error, RegisterError::Form(text) if text.contains(said), "{error}");
     }
 }
 

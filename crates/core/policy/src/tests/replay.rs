@@ -1,6 +1,8 @@
 //! Tests replays: the sample requests under the sample policies, drafts that give different
 //! results, and invalid files.
 
+use std::assert_matches;
+
 use super::world::{SHIPPED, shipped};
 use crate::Policy;
 use crate::replay::{ReplayError, parse_past_requests};
@@ -76,8 +78,5 @@ fn files_that_cannot_be_replayed_name_request_and_field() {
     }
 
     let long = " ".repeat(crate::replay::REPLAY_BYTES + 1);
-    assert!(matches!(
-        parse_past_requests(&long),
-        Err(ReplayError::TooLong)
-    ));
+    assert_matches!(parse_past_requests(&long), Err(ReplayError::TooLong));
 }

@@ -5,6 +5,7 @@
     reason = "a story that cannot be set up is a failed test"
 )]
 
+use std::assert_matches;
 use std::time::{Duration, Instant};
 
 use bailiwick_envelope::approval::RefusalCode;
@@ -269,10 +270,7 @@ fn r15_window_bounded_and_not_in_the_future() {
 
     let mut long = story(-181, 0);
     long.decisions.pop();
-    assert!(matches!(
-        long.outcome(RuleId::R15),
-        Outcome::NeedsHuman { .. }
-    ));
+    assert_matches!(long.outcome(RuleId::R15), Outcome::NeedsHuman { .. });
     assert!(!long.evaluate().permits());
     assert!(long.evaluate().objection().unwrap().1.contains("R15"));
 
@@ -513,7 +511,7 @@ fn empty_allow_lists_deny() {
         let key = list.split(' ').next().unwrap();
         let text = TEXT.replace(list, &format!("{key} = []"));
         let story = Story::changed(|s| s.policy = Policy::parse(&text).unwrap());
-        assert!(matches!(story.outcome(rule), Outcome::Fail { .. }));
+        assert_matches!(story.outcome(rule), Outcome::Fail { .. });
         assert!(!story.evaluate().permits());
         // Omitting the list altogether is a parse error.
         let error = Policy::parse(&TEXT.replace(list, "")).unwrap_err();
@@ -552,7 +550,7 @@ fn policy_files_are_refused_with_field_and_reason() {
     }
 
     let long = format!("{TEXT}# {}", "x".repeat(64 * 1024));
-    assert!(matches!(Policy::parse(&long), Err(PolicyError::TooLong(_))));
+    assert_matches!(Policy::parse(&long), Err(PolicyError::TooLong(_)));
 }
 
 /// The digest covers the file's exact bytes, so even an added comment changes it.

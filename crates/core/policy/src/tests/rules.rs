@@ -1,5 +1,7 @@
 //! Tests rules R01 to R13 with the order available: the cases that pass, fail, and need a human.
 
+use std::assert_matches;
+
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::Purpose;
@@ -524,10 +526,10 @@ fn r12_speech_and_politics_go_to_the_panel_or_are_refused() {
     World::new().passes(R::R12);
     let speech = || World::changed(|w| w.offence().code = name("insult"));
     speech().needs_human(R::R12, "speech");
-    assert!(matches!(
+    assert_matches!(
         speech().evaluate().disposition(),
         Disposition::Escalate { rule: R::R12 }
-    ));
+    );
 
     // The offence code is harmless, but the case type is about speech.
     World::changed(|w| w.case.order.case_type = CaseType::Defamation)

@@ -1,6 +1,8 @@
 //! Tests rules R15 to R25 and R27 with the order available: the cases that pass, fail, and need a
 //! human.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, Timestamp};
@@ -85,13 +87,13 @@ fn r16_and_r17_go_by_the_instrument_too() {
     let found = world.evaluate_under(&other).findings()[&R::R17]
         .outcome
         .clone();
-    assert!(matches!(
+    assert_matches!(
         found,
         Outcome::Fail {
             code: Code::ServiceNotCovered,
             ..
         }
-    ));
+    );
     world.passes(R::R17);
 }
 
@@ -317,10 +319,10 @@ fn r21_emergencies() {
     let mut new = World::emergency();
     new.case.officer.as_mut().unwrap().earlier_orders = 0;
     new.needs_human(R::R21, "first order");
-    assert!(matches!(
+    assert_matches!(
         new.evaluate().disposition(),
         Disposition::Escalate { rule: R::R21 }
-    ));
+    );
 
     // An emergency never lowers the policy's quorums.
     let mut hasty = World::emergency();
@@ -470,10 +472,10 @@ fn r25_protected_subjects_go_to_the_panel() {
     for protected in ProtectedSubject::ALL {
         let mut world = World::changed(|w| w.case.protected = Some([*protected].into()));
         world.needs_human(R::R25, "protected");
-        assert!(matches!(
+        assert_matches!(
             world.evaluate().disposition(),
             Disposition::Escalate { rule: R::R25 }
-        ));
+        );
         world.case.panel = vec![name("rita"), name("rosa")];
         world.passes(R::R25);
     }

@@ -1,5 +1,7 @@
 //! Tests the exception for an emergency about a victim, such as a missing person.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::Purpose;
 
@@ -136,10 +138,10 @@ fn a_forum_without_instruments_gets_no_exception() {
     world.request.forum = jurisdiction("FR");
     let [_, _, minimal] = french_policies();
     let found = world.evaluate_beside(&world.policy, &minimal);
-    assert!(matches!(
+    assert_matches!(
         found.disposition(),
         Disposition::Refuse { rule: R::R11, .. }
-    ));
+    );
 }
 
 #[test]

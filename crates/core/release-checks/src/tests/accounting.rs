@@ -1,6 +1,8 @@
 //! Tests that reconciling the approvers' ledgers, the audit log and the recipients' deliveries
 //! reports every kind of difference, and raises an alarm for those that show misconduct.
 
+use std::assert_matches;
+
 use bailiwick_envelope::departed_members::FormerMember;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::release::ReleaseIntent;
@@ -133,20 +135,20 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
     assert!(secret[0].is_alarm());
 
     let more = imbalances_for(&[(REQUEST, PARTS + 1)]);
-    assert!(matches!(
+    assert_matches!(
         more[..],
         [Imbalance::Parts {
             logged: 5,
             issued: 6,
             ..
         }]
-    ));
+    );
     assert!(more[0].is_alarm());
 
     // The approver may have stopped after logging its release, or been restored from an old backup.
     // This is reported, but is no alarm.
     let stopped = imbalances_for(&[]);
-    assert!(matches!(stopped[..], [Imbalance::NotIssued { .. }]));
+    assert_matches!(stopped[..], [Imbalance::NotIssued { .. }]);
     assert!(!stopped[0].is_alarm());
 }
 
@@ -154,13 +156,13 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
 fn a_delivery_without_both_quorums_is_an_alarm() {
     for (records, alarm) in [(PARTS + 1, true), (PARTS - 1, false)] {
         let imbalances = reconcile_ledgers(&world_after_disclosure(records), &[]).imbalances;
-        assert!(matches!(
+        assert_matches!(
             imbalances[..],
             [Imbalance::Delivered {
                 released: PARTS,
                 ..
             }]
-        ));
+        );
         assert_eq!(imbalances[0].is_alarm(), alarm, "{records}");
     }
 
@@ -174,8 +176,9 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
     world.log_leaf(LeafContent::Delivery { request, count });
 
     let imbalances = reconcile_ledgers(&world, &[]).imbalances;
-    assert!(
-        matches!(imbalances[..], [Imbalance::Delivered { released: 0, .. }]),
+    assert_matches!(
+        imbalances[..],
+        [Imbalance::Delivered { released: 0, .. }],
         "{imbalances:?}"
     );
     assert!(imbalances[0].is_alarm());
@@ -197,11 +200,9 @@ fn unsigned_release_leaf_is_not_counted() {
     world.log_leaf(LeafContent::Delivery { request, count });
 
     let accounts = reconcile_ledgers(&world, &[]);
-    assert!(
-        matches!(
-            accounts.imbalances[..],
-            [Imbalance::Delivered { released: 0, .. }]
-        ),
+    assert_matches!(
+        accounts.imbalances[..],
+        [Imbalance::Delivered { released: 0, .. }],
         "{accounts:?}"
     );
 
@@ -271,15 +272,13 @@ fn unacknowledged_release_is_reported() {
     }
 
     let imbalances = reconcile_ledgers(&world, &[]).imbalances;
-    assert!(
-        matches!(
-            imbalances[..],
-            [Imbalance::Delivered {
-                delivered: 0,
-                released: PARTS,
-                ..
-            }]
-        ),
+    assert_matches!(
+        imbalances[..],
+        [Imbalance::Delivered {
+            delivered: 0,
+            released: PARTS,
+            ..
+        }],
         "{imbalances:?}"
     );
     assert!(!imbalances[0].is_alarm());

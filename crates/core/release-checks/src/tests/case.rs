@@ -19,6 +19,8 @@ pub(super) mod story;
 mod terms;
 mod unsigned_emergencies;
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::change::AuthorityChange;
@@ -74,10 +76,7 @@ fn a_policy_with_instruments_demands_the_order() {
     let case = story.world.submit(&request);
     story.approve(&case);
     let refused = story.run_release_checks(&case).unwrap_err();
-    assert!(
-        matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("order")),
-        "{refused}"
-    );
+    assert_matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("order"), "{refused}");
 }
 
 /// Attack: a ticket names a different officer than its order, so that the order counts against the
@@ -95,10 +94,10 @@ fn a_ticket_of_another_officer_is_refused() {
     assert_eq!(story.assess(&case), refusing_disposition(0, FORGED));
 
     story.approve(&case);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Case(_))
-    ));
+    );
 
     // A colleague signs the order in the officer's name.
     let mut story = Story::new();
@@ -335,11 +334,11 @@ fn approvals_are_void_after_narrowing() {
     // The new generation is not a duplicate of the one it replaces, but needs new decisions.
     assert_eq!(story.assess(&narrow), escalated);
     let refused = story.run_release_checks(&narrow).unwrap_err();
-    assert!(matches!(refused, ReleaseRefusal::Quorum(_)), "{refused}");
+    assert_matches!(refused, ReleaseRefusal::Quorum(_), "{refused}");
 
     story.approve(&narrow);
     let refused = story.run_release_checks(&narrow).unwrap_err();
-    assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
+    assert_matches!(refused, ReleaseRefusal::Policy(_), "{refused}");
 
     story.log_panel_decision(&narrow, "rita", 1, Decision::Approve);
     story.log_panel_decision(&narrow, "rosa", 2, Decision::Approve);
@@ -423,10 +422,10 @@ fn a_logged_change_suspends_an_authority() {
     assert_eq!(story.assess(&case), refusing_disposition(1, invalid));
 
     story.approve(&case);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
-    ));
+    );
 }
 
 /// Attack: one administrator adds an authority to an approver's register, or the vaults alone log
@@ -499,7 +498,7 @@ fn change_after_the_checks_stops_the_release() {
         assert_eq!(refused, ReleaseRefusal::Logged(outdated));
 
         let refused = story.run_release_checks(&case).unwrap_err();
-        assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
+        assert_matches!(refused, ReleaseRefusal::Policy(_), "{refused}");
     }
 }
 
@@ -516,10 +515,10 @@ fn an_authority_orders_in_its_own_forum_only() {
     let invalid = RefusalCode::InvalidIssuingAuthority;
     assert_eq!(story.assess(&case), refusing_disposition(1, invalid));
     story.approve(&case);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
-    ));
+    );
 }
 
 /// Attack: one authority or officer sends many small orders, each lawful by itself. Each approver

@@ -1,6 +1,7 @@
 //! Tests the closing of key periods. Keys are destroyed only when two vaults agree, are kept for
 //! the holds and requests that the log names, and still become due after many years.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::Signature;
@@ -154,7 +155,7 @@ fn one_lying_voter_destroys_no_key() {
     let index = world.members.iter().position(|m| m.seat == seat).unwrap();
     assert!(world.members[index].keys.erase(france(), kid));
     let last = next(&world, &confirmed, &announced);
-    assert!(matches!(last, ErasureAction::Attest(_)), "{last:?}");
+    assert_matches!(last, ErasureAction::Attest(_));
 }
 
 /// Keys that are due can still be used while the log names a hold or request that needs them. That

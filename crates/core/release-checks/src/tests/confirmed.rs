@@ -1,6 +1,7 @@
 //! Tests that an approver notices when vaults omit records from the selection that they log or
 //! confirm.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::SigningKey;
@@ -201,10 +202,7 @@ fn a_voter_has_a_minute_to_show_its_list() {
     assert_eq!(listed.compare(None, late), ListComparison::TimedOut);
 
     let comparison = listed.compare(Some(&page), late);
-    assert!(
-        matches!(comparison, ListComparison::Omitted(_)),
-        "{comparison:?}"
-    );
+    assert_matches!(comparison, ListComparison::Omitted(_));
 
     // An empty page completes the comparison, even after the time limit.
     let end = EvidencePage::default();

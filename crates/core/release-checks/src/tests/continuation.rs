@@ -2,6 +2,7 @@
 //! were cosigned. A quorum of both committees must sign the continuation. Earlier releases still
 //! count against budgets, but earlier requests are void.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::IdentityKey;
@@ -130,7 +131,7 @@ fn continued_log_keeps_budgets_and_voids_requests() {
 
     let approvable = world.approvable(&anew, seat).unwrap();
     let refusal = world.release_logged(&approvable).expect_err("not logged");
-    assert!(matches!(refusal, ReleaseRefusal::Logged(_)), "{refusal:?}");
+    assert_matches!(refusal, ReleaseRefusal::Logged(_));
 
     world.now = NOON.plus(Duration::from_hours(12) + STAMP_LEAD);
     assert!(world.approvable(&again, seat).is_ok());
@@ -216,7 +217,7 @@ fn continuation_needs_a_quorum_of_both_committees() {
     world.follower = before;
 
     let refusal = accept_continuation(&world).expect_err("not told");
-    assert!(matches!(refusal, ContinuationRefusal::NotTold { .. }));
+    assert_matches!(refusal, ContinuationRefusal::NotTold { .. });
 }
 
 /// Gives workflow slot 1, which is among the signers of [`quorum_seats`], to a successor.
@@ -350,7 +351,7 @@ fn a_member_signs_only_what_its_own_log_allows() {
     assert_eq!(refusal, expected);
 
     let refusal = change(&mut world, |before| before.cosigned.root = Digest([1; 32]));
-    assert!(matches!(refusal, ContinuationRefusal::Fork { .. }));
+    assert_matches!(refusal, ContinuationRefusal::Fork { .. });
     let refusal = change(&mut world, |before| before.origin.push('x'));
-    assert!(matches!(refusal, ContinuationRefusal::NotTold { .. }));
+    assert_matches!(refusal, ContinuationRefusal::NotTold { .. });
 }

@@ -1,5 +1,7 @@
 //! Tests an approver's checks of a denial: they are those of a release, apart from the records.
 
+use std::assert_matches;
+
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::Role;
 
@@ -61,10 +63,10 @@ fn is_over_budget(refusal: &ReleaseRefusal) -> bool {
 fn a_denial_needs_the_approvals_of_both_committees() {
     let mut world = World::new();
     let case = submit_empty(&mut world, 1);
-    assert!(matches!(
+    assert_matches!(
         clear(&mut world, &case),
         Err(ReleaseRefusal::Quorum(QuorumRefusal::TooFew { .. }))
-    ));
+    );
 
     world.approve_by_quorums(&case);
     let denial = clear(&mut world, &case).unwrap();
@@ -102,7 +104,7 @@ fn denials_and_releases_share_the_daily_budget() {
     let intent = *denial.intent();
     let passed = ReleaseEvent::Denied(Box::new(denial));
     let (state, action) = ReleaseState::<()>::default().apply_event(passed);
-    assert!(matches!(action, Some(ReleaseAction::PostIntent)));
+    assert_matches!(action, Some(ReleaseAction::PostIntent));
 
     let release = world.approvable(&with_records, own_seat()).unwrap();
     let checked = release.policy().check_budget_with_posted(

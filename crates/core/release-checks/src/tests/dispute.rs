@@ -1,6 +1,7 @@
 //! Tests that a dispute between two members is judged correctly, and that a member reveals a
 //! session key for nothing else.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use bailiwick_envelope::Canonical;
@@ -260,10 +261,7 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
     scene.log = cosigned;
     let kid = scene.world.header.body.kid;
     assert!(scene.world.members[0].keys.erase(france(), kid));
-    assert!(matches!(
-        scene.refusal_after_change(|_, _| ()),
-        DisputeError::Keys(_)
-    ));
+    assert_matches!(scene.refusal_after_change(|_, _| ()), DisputeError::Keys(_));
 }
 
 /// A thief with only a member's identity key can sign a wrong answer, but leaves no release.

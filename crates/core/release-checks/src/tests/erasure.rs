@@ -1,6 +1,7 @@
 //! Tests that an approver destroys and attests a period's keys when they are due, and that
 //! restoring a backup does not bring them back.
 
+use std::assert_matches;
 use std::cell::RefCell;
 use std::time::Duration;
 
@@ -143,9 +144,7 @@ fn restored_keystore_reerases() {
             restore_keys(&backup, kid).serve(&(&checkpoint).into(), stale, &none, |_| Ok(()));
         let folded = stale.size();
         let size = checkpoint.size();
-        assert!(
-            matches!(served, Err(ErasureError::Behind { folded: f, size: s }) if (f, s) == (folded, size))
-        );
+        assert_matches!(served, Err(ErasureError::Behind { folded: f, size: s }) if (f, s) == (folded, size));
     }
 
     // If the key cannot be destroyed on disk, no key is used either.
@@ -483,13 +482,7 @@ fn a_hold_without_capsules_keeps_the_keys() {
 
     let late = erase_by.plus(DAY * 30);
     assert_eq!(plan(None, late), EraseDecision::Erase);
-    assert!(matches!(
-        plan(Some([1, 1]), late),
-        EraseDecision::WaitWithAlarm(_)
-    ));
-    assert!(matches!(
-        plan(Some([3, 3]), late),
-        EraseDecision::EraseWithAlarm(_)
-    ));
+    assert_matches!(plan(Some([1, 1]), late), EraseDecision::WaitWithAlarm(_));
+    assert_matches!(plan(Some([3, 3]), late), EraseDecision::EraseWithAlarm(_));
     assert_eq!(plan(Some([7, 7]), late), EraseDecision::Erase);
 }

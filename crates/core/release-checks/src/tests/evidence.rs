@@ -1,6 +1,7 @@
 //! Tests attacks by a vault that sends an approver records which are out of scope, were never
 //! written, or were altered.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::label::Label;
@@ -134,10 +135,10 @@ fn release_of_unwritten_label_refused() {
     });
     case.selection = bailiwick_envelope::selection::Selection::of(request.id(), inputs);
     approve_all(&mut world, &case);
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &case),
         LabelRefusal::NotWritten { index: 0, .. }
-    ));
+    );
 }
 
 /// Attack: a field of a label is changed in transit, for example to move another subject's record
@@ -156,10 +157,10 @@ fn tampered_label_refused() {
         let mut world = World::new();
         let mut tampered = world.approved_case();
         change(&mut tampered.pages[0].records[0].label);
-        assert!(matches!(
+        assert_matches!(
             evidence_refusal(&mut world, &tampered),
             LabelRefusal::NotWritten { index: 0, .. }
-        ));
+        );
     }
 
     let mut world = World::new();
@@ -170,10 +171,10 @@ fn tampered_label_refused() {
     }
 
     approve_all(&mut world, &case);
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &case),
         LabelRefusal::NotWritten { .. }
-    ));
+    );
 }
 
 /// Attack: a record's commitment `alpha`, or the hash of its ciphertext, differs from what the edge
@@ -184,16 +185,16 @@ fn tampered_alpha_refused() {
     let case = world.approved_case();
     let mut tampered = case.clone();
     tampered.pages[0].records[1].alpha.0[0] ^= 1;
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &tampered),
         LabelRefusal::NotWritten { index: 1, .. }
-    ));
+    );
     let mut tampered = case;
     tampered.pages[0].records[1].ciphertext_hash = Digest([1; 32]);
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &tampered),
         LabelRefusal::NotWritten { index: 1, .. }
-    ));
+    );
 }
 
 /// Attack: the vault omits a record, repeats one, or sends more than were frozen.
@@ -237,38 +238,38 @@ fn foreign_edges_and_manifests_refused() {
     let case = world.approved_case();
     let mut forged = case.clone();
     forged.pages[0].blocks[0].manifest.count += 1;
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Manifest { block: 0, .. }
-    ));
+    );
 
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.max_block += 1;
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Header { .. }
-    ));
+    );
 
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.kid.0[0] ^= 1;
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Certificate(_)
-    ));
+    );
 
     let mut missing = case.clone();
     missing.pages[0].sessions.clear();
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &missing),
         LabelRefusal::NoSession(_)
-    ));
+    );
 
     let mut missing = case.clone();
     missing.pages[0].blocks.pop();
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &missing),
         LabelRefusal::NoBlock { block: 1, .. }
-    ));
+    );
 
     let mut empty = case.clone();
     empty.pages.insert(0, EvidencePage::default());
@@ -297,10 +298,10 @@ fn keys_due_for_erasure_release_nothing() {
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     world.now = erase_by;
-    assert!(matches!(
+    assert_matches!(
         evidence_refusal(&mut world, &case),
         LabelRefusal::EraseBy(_)
-    ));
+    );
 }
 
 /// If a vault replaces the frozen list with another of the same length, the Merkle root reveals it.
@@ -315,7 +316,7 @@ fn another_list_than_the_frozen_one_refused() {
     assert_eq!(other.selection.count, case.selection.count);
     other.selection = case.selection;
     let refusal = world.release_refusal(&other, seat(Role::Workflow, 1));
-    assert!(matches!(refusal, ReleaseRefusal::Selection(_)), "{refusal}");
+    assert_matches!(refusal, ReleaseRefusal::Selection(_), "{refusal}");
 }
 
 #[test]

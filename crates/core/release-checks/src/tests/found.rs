@@ -1,6 +1,8 @@
 //! Tests the request that follows a search by phone number or IP address, and attacks that try to
 //! make an approver accept the wrong person as the search's result.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::header::SessionHeader;
@@ -181,10 +183,7 @@ fn a_proof_of_something_else_is_refused() {
 
     let mut unknown = own_record.clone();
     unknown.header.body.kid.0[0] ^= 1;
-    assert!(matches!(
-        refused(&unknown),
-        SearchResultRefusal::Certificate(_)
-    ));
+    assert_matches!(refused(&unknown), SearchResultRefusal::Certificate(_));
 }
 
 /// Attack: the search values of one session are presented with a record of another session.
@@ -303,10 +302,10 @@ fn a_proof_is_not_replayed_for_another_order() {
     world.sync();
 
     let replayed = subject_refusal(&mut world, &other);
-    assert!(matches!(
+    assert_matches!(
         replayed,
         SubjectRefusal::Found(SearchResultRefusal::File(OpenFileError::Sealed(_)))
-    ));
+    );
 
     for (text, expected) in [
         (NUMBER, SearchResultRefusal::NotNamed),

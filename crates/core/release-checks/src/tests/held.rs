@@ -1,6 +1,7 @@
 //! Tests that an approver makes capsules of held records only from the audit log and a trusted
 //! edge's signatures, and that it can release from them.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -256,7 +257,7 @@ fn a_successor_keeps_capsules_of_old_records() {
         keys.make_capsules(&logged, &held_records, &world.trust, &key, parts, world.now)
     };
     let refused = make(&BTreeMap::new()).unwrap_err();
-    assert!(matches!(refused, HeldRefusal::Capsule(_)), "{refused}");
+    assert_matches!(refused, HeldRefusal::Capsule(_), "{refused}");
 
     let period_capsules = make(&parts).unwrap().pop().unwrap();
     assert_eq!(period_capsules.capsules.len(), 3);
@@ -281,7 +282,7 @@ fn a_hold_is_taken_from_the_log_only() {
     let mut elsewhere = root;
     elsewhere.0[0] ^= 1;
     let refused = verify_logged_hold(&mut world, id, elsewhere).unwrap_err();
-    assert!(matches!(refused, HeldRefusal::Hold(_)), "{refused:?}");
+    assert_matches!(refused, HeldRefusal::Hold(_));
 
     let checkpoint = world.checkpoint();
     let behind = KeyLifecycle::default();
@@ -293,7 +294,7 @@ fn a_hold_is_taken_from_the_log_only() {
     let more = HoldQuorum::new(2, 1).unwrap();
     let life_now = key_lifecycle(&world);
     let few = LoggedHold::verify(&checkpoint, &life_now, trust, more, (id, root), now);
-    assert!(matches!(few, Err(HeldRefusal::Hold(_))));
+    assert_matches!(few, Err(HeldRefusal::Hold(_)));
 
     let mut undecided = World::new();
     let order = order(&undecided);
@@ -301,7 +302,7 @@ fn a_hold_is_taken_from_the_log_only() {
     undecided.log_leaf(LeafContent::Hold(Box::new(order)));
 
     let refused = verify_logged_hold(&mut undecided, id_of_undecided, root).unwrap_err();
-    assert!(matches!(refused, HeldRefusal::Hold(_)));
+    assert_matches!(refused, HeldRefusal::Hold(_));
 
     assert!(verify_logged_hold(&mut world, id, root).is_ok());
     let release = HoldStatement {
@@ -342,17 +343,17 @@ fn only_the_holds_own_records_get_capsules() {
     assert_eq!(twice, HeldRefusal::Order(3));
 
     let tampered = changed(&|case| case.pages[0].records[1].alpha.0[0] ^= 1);
-    assert!(matches!(tampered, HeldRefusal::NotWritten { index: 1, .. }));
+    assert_matches!(tampered, HeldRefusal::NotWritten { index: 1, .. });
     let relabelled = changed(&|case| case.pages[0].records[0].label.subject = subject(2));
     assert_eq!(relabelled, HeldRefusal::OutOfHold(0));
 
     let unsent = changed(&|case| case.pages[0].blocks.clear());
     assert_eq!(unsent, HeldRefusal::NoBlock(0));
     let forged = changed(&|case| case.pages[0].blocks[0].signature.0[0] ^= 1);
-    assert!(matches!(forged, HeldRefusal::Manifest { .. }));
+    assert_matches!(forged, HeldRefusal::Manifest { .. });
 
     let stranger = changed(&|case| case.pages[0].sessions[0].body.edge = name("edge-9"));
-    assert!(matches!(stranger, HeldRefusal::UnknownEdge(_)));
+    assert_matches!(stranger, HeldRefusal::UnknownEdge(_));
     let long = changed(&|case| {
         let block = case.pages[0].blocks[0].clone();
         case.pages[0].blocks.resize(1025, block);
@@ -371,13 +372,13 @@ fn only_the_holds_own_records_get_capsules() {
         &[],
         &SignedRetractions::default(),
     );
-    assert!(matches!(elsewhere, Err(HeldRefusal::OtherPeriod(_))));
+    assert_matches!(elsewhere, Err(HeldRefusal::OtherPeriod(_)));
 
     let more = world.case_selecting(&world.request(1), |_| true);
     let refused = verify_held_records(&world, &logged, &more)
         .map(|_| ())
         .unwrap_err();
-    assert!(matches!(refused, HeldRefusal::OutOfHold(_)));
+    assert_matches!(refused, HeldRefusal::OutOfHold(_));
 }
 
 /// After the keys are destroyed, an approved request for held records is answered from capsules.

@@ -2,6 +2,7 @@
 //! compute shares. That needs a cosigned checkpoint which covers the intent and every leaf that it
 //! relies on (docs/decisions/0018-one-checkpoint.md).
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::leaf::LeafContent;
@@ -42,12 +43,12 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
     // The checkpoint has only the approver's own cosignature.
     let signed = world.checkpoint_cosigned_by(&[seat], world.now);
     let alone = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, world.now);
-    assert!(matches!(alone, Err(CheckpointRefusal::TooFew { .. })));
+    assert_matches!(alone, Err(CheckpointRefusal::TooFew { .. }));
 
     let refused = verify_logged_release(&world, &approvable, &before_the_quorum).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::Checkpoint);
     let refused = verify_logged_release(&world, &approvable, &before_the_leaf).unwrap_err();
-    assert!(matches!(refused, ReleaseLoggedRefusal::NotLogged { .. }));
+    assert_matches!(refused, ReleaseLoggedRefusal::NotLogged { .. });
 
     // Control: one cosigned checkpoint over all leaves is enough.
     let whole = world.checkpoint();

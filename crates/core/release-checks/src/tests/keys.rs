@@ -1,6 +1,8 @@
 //! Tests an approver's use of its keys: signing certificates, storing keys and acknowledging
 //! sessions.
 
+use std::assert_matches;
+
 use bailiwick_envelope::EncapsulationKey;
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_types::{Digest, Role, Threshold};
@@ -70,23 +72,23 @@ fn members_sign_only_what_they_offered() {
 
     let mut stranger = body.clone();
     stranger.legal_review.members[2].identity.0[0] ^= 1;
-    assert!(matches!(sign(0, &stranger), Err(KeysError::Certificate(_))));
+    assert_matches!(sign(0, &stranger), Err(KeysError::Certificate(_)));
 
     let mut reviewer = body.clone();
     reviewer.legal_review.members[2].reviewers[0].0[0] ^= 1;
-    assert!(matches!(sign(0, &reviewer), Err(KeysError::Certificate(_))));
+    assert_matches!(sign(0, &reviewer), Err(KeysError::Certificate(_)));
 
     let mut fewer = body.clone();
     fewer.workflow.members.pop();
     fewer.workflow.threshold = Threshold::new(2, 3).unwrap();
-    assert!(matches!(sign(0, &fewer), Err(KeysError::Certificate(_))));
+    assert_matches!(sign(0, &fewer), Err(KeysError::Certificate(_)));
 
     let mut elsewhere = body;
     elsewhere.jurisdiction = "DE".parse().unwrap();
-    assert!(matches!(
+    assert_matches!(
         sign(0, &elsewhere),
         Err(KeysError::OtherJurisdiction { .. })
-    ));
+    );
 }
 
 #[test]

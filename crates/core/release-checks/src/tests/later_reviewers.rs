@@ -1,5 +1,6 @@
 //! Tests when an approver counts a reviewer who joined after the records were stored.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -452,7 +453,7 @@ fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
     assert!(!counts_gus(&without));
 
     let refused = absent.sign_after_absence(&without, &unchanged);
-    assert!(matches!(refused, Err(KeysError::Certificate(_))));
+    assert_matches!(refused, Err(KeysError::Certificate(_)));
     let present = &world.members[0].keys;
     assert_eq!(
         present.sign_after_absence(&without, &world.trust),

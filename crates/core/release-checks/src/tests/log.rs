@@ -1,6 +1,7 @@
 //! Tests how an approver follows and cosigns the audit log, including attacks with forks and stale
 //! checkpoints.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -240,7 +241,7 @@ fn forked_log_refused() {
     }
 
     let refusal = CosignedCheckpoint::verify(&signed, &world.trust, &honest, NOON).unwrap_err();
-    assert!(matches!(refusal, CheckpointRefusal::Fork { .. }));
+    assert_matches!(refusal, CheckpointRefusal::Fork { .. });
 
     // A longer fork is still detected, because its root does not follow from the honest tree.
     forked.push(OpenedLeaf::new(
@@ -259,14 +260,14 @@ fn forked_log_refused() {
         )
         .unwrap();
     assert_eq!(fooled.size(), honest.size() + 1);
-    assert!(matches!(
+    assert_matches!(
         honest.advance(
             &forked[last + 1..],
             &world.verify_leader_checkpoint(&longer),
             world.now
         ),
         Err(FollowError::Fork { .. })
-    ));
+    );
 }
 
 /// Attack: a checkpoint from before the request was logged is used to release it.
@@ -290,10 +291,10 @@ fn checkpoint_older_than_the_request_refused() {
     let between = world.checkpoint();
     world.approve_by_quorums(&case);
     world.sync();
-    assert!(matches!(
+    assert_matches!(
         world.verify_quorum(&between, &case),
         Err(ReleaseRefusal::Quorum(_))
-    ));
+    );
 }
 
 /// Each kind of mismatch between the leaves and the checkpoint has its own error.
@@ -318,14 +319,14 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
 
     let mut swapped = world.leaves.clone();
     swapped.swap(2, 3);
-    assert!(matches!(
+    assert_matches!(
         new.advance(
             &swapped,
             &world.verify_leader_checkpoint(&signed),
             world.now
         ),
         Err(FollowError::Fork { .. })
-    ));
+    );
 
     let folded = new
         .advance(
@@ -345,14 +346,14 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
     );
 
     let other = LogFollower::new("bailiwick.example/DE");
-    assert!(matches!(
+    assert_matches!(
         other.advance(
             &world.leaves,
             &world.verify_leader_checkpoint(&signed),
             world.now
         ),
         Err(FollowError::OtherOrigin { .. })
-    ));
+    );
 
     let unnamed = world.leader_checkpoint(&world.leaves[1..]);
     assert_eq!(
@@ -486,10 +487,10 @@ fn follower_step_copies_little_and_can_be_replayed() {
         before.clone().replay(fresh, checkpoint, world.now).as_ref(),
         Ok(after)
     );
-    assert!(matches!(
+    assert_matches!(
         before.replay(&[], checkpoint, world.now),
         Err(FollowError::Leaves { .. })
-    ));
+    );
 }
 
 /// A state must be persisted before it is cosigned. A failed write yields no value that can cosign,
@@ -534,15 +535,15 @@ fn unfolded_or_foreign_checkpoint_refused() {
     world.approved_case();
     let seats = all_seats(&world);
     let signed = world.checkpoint_cosigned_by(&seats, NOON);
-    assert!(matches!(
+    assert_matches!(
         CosignedCheckpoint::verify(&signed, &world.trust, &behind, NOON),
         Err(CheckpointRefusal::NotFolded { folded: 0, .. })
-    ));
+    );
     world.trust.origin = "bailiwick.example/DE".to_owned();
-    assert!(matches!(
+    assert_matches!(
         CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, NOON),
         Err(CheckpointRefusal::OtherOrigin)
-    ));
+    );
 }
 
 /// An approver that requires outside witnesses releases nothing until they have recently cosigned

@@ -1,6 +1,7 @@
 //! A request also selects the phone number that was in force when its window began. These tests
 //! check that vaults cannot use this rule to release an older number.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::extensions::{CarryRules, RequestProperties};
@@ -134,14 +135,11 @@ fn a_voter_that_shows_the_later_number_stops_the_release_of_the_earlier_one() {
 
     world.second_voter = SecondVoter::Silent;
     let alone = release_refusal(&mut world, &logged);
-    assert!(
-        matches!(
-            alone,
-            Some(ReleaseRefusal::Confirmation(
-                ConfirmationRefusal::TooFew { .. }
-            ))
-        ),
-        "{alone:?}"
+    assert_matches!(
+        alone,
+        Some(ReleaseRefusal::Confirmation(
+            ConfirmationRefusal::TooFew { .. }
+        ))
     );
 
     world.second_voter = SecondVoter::Outvoted(honest.selection.id());

@@ -4,6 +4,8 @@
 
 mod parts;
 
+use std::assert_matches;
+
 use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::partition::{PartitionRoot, partition_of};
@@ -212,8 +214,9 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
 
     let refusal = |partitioned: &mut PartitionedWorld, case: &Case| {
         let refusal = partitioned.label_refusal(case);
-        assert!(
-            matches!(refusal, LabelRefusal::BlockNotLogged { block: 1, .. }),
+        assert_matches!(
+            refusal,
+            LabelRefusal::BlockNotLogged { block: 1, .. },
             "{refusal}"
         );
     };
@@ -305,11 +308,9 @@ fn a_further_partition_does_not_pass_for_the_home_group() {
     world.write(&[(1, 0, NOON.minute().0 - 60)]);
     let case = world.approved_case();
     let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
-    assert!(
-        matches!(
-            refusal,
-            ReleaseRefusal::Labels(LabelRefusal::BlockNotLogged { .. })
-        ),
+    assert_matches!(
+        refusal,
+        ReleaseRefusal::Labels(LabelRefusal::BlockNotLogged { .. }),
         "{refusal}"
     );
 }

@@ -1,5 +1,7 @@
 //! Tests attacks on how an approver counts the reviewers' approvals.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::leaf::LeafContent;
@@ -51,10 +53,10 @@ fn mix_two_requests_releases_nothing() {
         check_quorum(&mut world, &second),
         too_few(Role::Workflow, 0)
     );
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&first, seat(Role::Workflow, 1)),
         ReleaseRefusal::Quorum(_)
-    ));
+    );
 }
 
 /// Attack: a request counts as approved with no approvals at all (openbao #3666).
@@ -275,10 +277,10 @@ fn decision_by_revoked_reviewer_is_refused() {
     let revoked = IdentityKey::of(&world.member(seat(Role::Workflow, 1)).reviewer);
     let reviewers = &mut world.trust.roster.workflow.members[0].reviewers;
     reviewers.retain(|reviewer| reviewer.key != revoked);
-    assert!(matches!(
+    assert_matches!(
         check_quorum(&mut world, &case),
         Err(QuorumRefusal::Certificate(_))
-    ));
+    );
 
     // The trust file lists a second reviewer for the slot, but the certificate does not.
     let mut world = World::new();
@@ -391,10 +393,10 @@ fn an_empty_request_gets_no_records_later() {
     world.submit_case(&empty);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    assert!(matches!(
+    assert_matches!(
         check_quorum(&mut world, &case),
         Err(QuorumRefusal::SelectionNotLogged { .. })
-    ));
+    );
 }
 
 /// A selection or a certificate is refused if it is not in the audit log.
@@ -403,17 +405,17 @@ fn unlogged_selection_or_certificate_refused() {
     let mut world = World::new();
     let mut case = world.approved_case();
     case.selection.root = Digest([1; 32]);
-    assert!(matches!(
+    assert_matches!(
         check_quorum(&mut world, &case),
         Err(QuorumRefusal::SelectionNotLogged { .. })
-    ));
+    );
     let mut world = World::new();
     world.leaves.truncate(1);
     let case = world.approved_case();
-    assert!(matches!(
+    assert_matches!(
         check_quorum(&mut world, &case),
         Err(QuorumRefusal::CertificateNotLogged(_))
-    ));
+    );
 }
 
 /// Returns an approved request whose log has the leaf `index` moved to its end. The leaves are the
@@ -533,18 +535,18 @@ fn empty_allow_list_is_nobody() {
     world.trust.recipients.clear();
 
     let seat = seat(Role::Workflow, 1);
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::Request(_)
-    ));
+    );
 
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.edges.clear();
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::Labels(_)
-    ));
+    );
 
     // Without its own copy of the policy, an approver releases nothing.
     let mut world = World::new();
@@ -552,10 +554,7 @@ fn empty_allow_list_is_nobody() {
     world.policies = crate::PolicyCopies::default();
 
     let refusal = world.release_refusal(&case, seat);
-    assert!(matches!(
-        refusal,
-        ReleaseRefusal::Policy(PolicyRefusal::NoCopy(_))
-    ));
+    assert_matches!(refusal, ReleaseRefusal::Policy(PolicyRefusal::NoCopy(_)));
 }
 
 /// A policy may require more approvals than the committee's threshold. The approver waits for them,
@@ -646,9 +645,6 @@ fn with_policy(change: impl Fn(&str) -> String) -> String {
     world.use_policy(change);
     let case = world.approved_case();
     let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
-    assert!(matches!(
-        refusal,
-        ReleaseRefusal::Policy(PolicyRefusal::Rule { .. })
-    ));
+    assert_matches!(refusal, ReleaseRefusal::Policy(PolicyRefusal::Rule { .. }));
     refusal.to_string()
 }

@@ -1,5 +1,6 @@
 //! Tests complete releases, and the events that can still stop a release after its approval.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -183,10 +184,10 @@ fn recalled_request_not_released() {
     assert_eq!(refusal, ReleaseRefusal::Logged(late));
 
     let refusal = world.release_refusal(&case, seat);
-    assert!(matches!(
+    assert_matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::Recalled { .. })
-    ));
+    );
 }
 
 /// A recall counts even if it lies beyond the checkpoint in use, so a vault gains nothing by
@@ -206,10 +207,10 @@ fn a_recall_beyond_the_checkpoint_counts() {
     let refusal = world
         .logged_request(&checkpoint, &case.request)
         .unwrap_err();
-    assert!(matches!(
+    assert_matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::Recalled { .. })
-    ));
+    );
 }
 
 /// A freeze forbids a release both before and after the release leaf is logged, until an unfreeze
@@ -229,14 +230,14 @@ fn frozen_jurisdiction_releases_nothing() {
     world.log_leaf(freeze);
 
     let late = world.release_logged(&approvable).unwrap_err();
-    assert!(matches!(
+    assert_matches!(
         late,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::Frozen(FrozenRefusal::Frozen { .. }))
-    ));
-    assert!(matches!(
+    );
+    assert_matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::Frozen(_)
-    ));
+    );
 
     world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
@@ -253,10 +254,10 @@ fn nothing_is_released_before_the_own_leaf_is_logged() {
     let case = world.approved_case();
     let approvable = world.approvable(&case, member_seat).unwrap();
     let unlogged = world.release_logged(&approvable).unwrap_err();
-    assert!(matches!(
+    assert_matches!(
         unlogged,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::NotLogged { .. })
-    ));
+    );
     let other = world.approvable(&case, seat(Role::Workflow, 2)).unwrap();
     world.log_leaf(LeafContent::Release(*other.intent()));
     assert!(world.release_logged(&approvable).is_err());
@@ -278,10 +279,10 @@ fn a_leaf_before_the_quorum_does_not_count() {
     let approvable = world.approvable(&case, seat).unwrap();
     assert_eq!(*approvable.intent(), intent);
     let refusal = world.release_logged(&approvable).unwrap_err();
-    assert!(matches!(
+    assert_matches!(
         refusal,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::NotLogged { .. })
-    ));
+    );
 }
 
 /// Attack: the same scope is requested again for another recipient. The approvals do not apply to
@@ -304,10 +305,10 @@ fn rerelease_other_recipient_refused() {
 
     // The approvals do not transfer even if the trust file lists the other recipient.
     world.trust.recipients[0].key = thief.encapsulation_key();
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&other, seat),
         ReleaseRefusal::Quorum(_)
-    ));
+    );
 
     // The log has a release of the first request in the approver's name, but to another recipient.
     let mut world = World::new();
@@ -321,10 +322,10 @@ fn rerelease_other_recipient_refused() {
     world.log_leaf(LeafContent::Release(*approvable.intent()));
 
     let refusal = world.release_logged(&approvable).unwrap_err();
-    assert!(matches!(
+    assert_matches!(
         refusal,
         ReleaseRefusal::Logged(ReleaseLoggedRefusal::OtherRelease { .. })
-    ));
+    );
 }
 
 /// Attack: the recipient's key is swapped between approval and release, while its name and
@@ -338,10 +339,10 @@ fn recipient_key_swapped_refused() {
     let seat = seat(W1.0, W1.1);
     // The change makes it a different request, which is neither logged nor approved.
     let refusal = world.release_refusal(&swapped, seat);
-    assert!(matches!(
+    assert_matches!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::NotIncluded { .. })
-    ));
+    );
     // If a colluding vault logs that request, its key still does not match the trust file.
     world.submit_case(&swapped);
     let refusal = world.release_refusal(&swapped, seat);
@@ -413,10 +414,10 @@ fn a_member_without_its_own_reviewers_approval_refuses() {
     let mut world = World::new();
     let case = world.approved_case();
     let seat = seat(Role::Workflow, 3);
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::OwnReviewer(_)
-    ));
+    );
 }
 
 /// The budget is counted from the member's own leaves.
@@ -555,10 +556,7 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     let mut world = World::new();
     world.trust.budget.orders.requests_per_authority_day = 1;
     let refused = beside(&world, &posted);
-    assert!(
-        matches!(refused, Err(PolicyRefusal::OrderBudget { used: 1, .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(PolicyRefusal::OrderBudget { used: 1, .. }));
 }
 
 /// Attack: many small requests are made in an authority's name, all without an order whose ticket
@@ -704,10 +702,10 @@ fn empty_and_oversize_selections_refused() {
 
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
-    assert!(matches!(
+    assert_matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::Policy(_)
-    ));
+    );
 }
 
 /// An expired request is refused by the approver's clock, or by log time if that clock is behind.

@@ -1,6 +1,7 @@
 //! Tests the state machine of a release: the state after each event, and that no state remains for
 //! an ended request.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -89,7 +90,7 @@ impl Story {
 
     fn intended_state(&mut self) -> State {
         let (state, action) = expect_kept(State::default().apply_event(self.passed_event()));
-        assert!(matches!(action, Some(ReleaseAction::PostIntent)));
+        assert_matches!(action, Some(ReleaseAction::PostIntent));
         state
     }
 
@@ -122,7 +123,7 @@ impl Story {
         let sealed = order.seal(keys, rng, self.world.now).unwrap();
         let (state, action) =
             expect_kept(state.apply_event(ReleaseEvent::Sealed(Box::new(sealed))));
-        assert!(matches!(action, Some(ReleaseAction::Send)));
+        assert_matches!(action, Some(ReleaseAction::Send));
         state
     }
 
@@ -160,7 +161,7 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     assert!(action.is_none());
 
     let (due, action) = expect_kept(due.apply_event(wake_event(None)));
-    assert!(matches!(action, Some(ReleaseAction::Check)));
+    assert_matches!(action, Some(ReleaseAction::Check));
     let (due, action) = expect_kept(due.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     assert_eq!(Arc::strong_count(&fetched), 2, "it is not fetched twice");
@@ -168,14 +169,14 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     let (intended, _) = expect_kept(due.apply_event(story.passed_event()));
     assert_eq!(Arc::strong_count(&fetched), 1, "nobody needs it any more");
     let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::IntentPosted));
-    assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
+    assert_matches!(action, Some(ReleaseAction::FindLeaf));
 
     let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     let logged = story.log_intent(&intended);
     let (sealing, action) = expect_kept(intended.apply_event(logged));
-    assert!(matches!(&sealing, State::Sealing(one) if one.register == REGISTER));
-    assert!(matches!(action, Some(ReleaseAction::Seal { .. })));
+    assert_matches!(&sealing, State::Sealing(one) if one.register == REGISTER);
+    assert_matches!(action, Some(ReleaseAction::Seal { .. }));
 
     let State::Sealed(outbox) = Story::new().sealed_state() else {
         panic!("it is sealed");
@@ -206,8 +207,8 @@ fn changed_register_stops_sending_until_checked_again() {
 #[test]
 fn failure_on_uncosigned_leaves_is_not_a_refusal() {
     let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::RefusedAhead));
-    assert!(matches!(state, State::Due(_)));
-    assert!(matches!(action, Some(ReleaseAction::Check)));
+    assert_matches!(state, State::Due(_));
+    assert_matches!(action, Some(ReleaseAction::Check));
 }
 
 /// Attack: a leader shows one approver a recall that no other approver sees, along with the
@@ -245,8 +246,8 @@ fn a_late_refusal_is_final_too() {
     let sealing = State::Sealing(SealingRelease::default());
     for state in [story.intended_state(), sealing] {
         let (state, action) = expect_kept(state.apply_event(refusal_event(recalled(), SIZES)));
-        assert!(matches!(state, State::Refused));
-        assert!(matches!(action, Some(ReleaseAction::Refuse(_))));
+        assert_matches!(state, State::Refused);
+        assert_matches!(action, Some(ReleaseAction::Refuse(_)));
     }
 }
 
@@ -284,7 +285,7 @@ fn failure_after_sending_logs_no_refusal() {
         is_released: true,
     };
     let (state, action) = expect_kept(State::default().apply_event(refused));
-    assert!(matches!(state, State::Refused));
+    assert_matches!(state, State::Refused);
     let is_reported = matches!(
         action,
         Some(ReleaseAction::Say(ReleaseNews::NotSentAgain(_)))
@@ -317,7 +318,7 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
     let (intended, first) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
     let (intended, second) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
     assert!(is_reported(&first) && !is_reported(&second) && intended.is_over_budget());
-    assert!(matches!(intended, State::Intended(_)), "its leaf stands");
+    assert_matches!(intended, State::Intended(_), "its leaf stands");
 
     let (due, _) = expect_kept(intended.apply_event(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
@@ -327,10 +328,10 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
 fn a_release_that_waits_for_a_later_reviewer_says_so_once() {
     let waits = || refusal_event(QuorumRefusal::LaterReviewer { until: NOON }, SIZES);
     let (state, first) = expect_kept(State::default().apply_event(waits()));
-    assert!(matches!(
+    assert_matches!(
         first,
         Some(ReleaseAction::Say(ReleaseNews::LaterReviewer(_)))
-    ));
+    );
     let (state, second) = expect_kept(state.apply_event(waits()));
     assert!(state.awaits_reviewer() && second.is_none());
     let (state, _) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
@@ -362,15 +363,12 @@ fn other_delays_are_reported_once() {
 fn unreadable_request_is_retried_and_then_dropped() {
     let unreadable = |is_unknown| ReleaseEvent::Unreadable { is_unknown };
     let (state, action) = expect_kept(State::default().apply_event(ReleaseEvent::Unanswered));
-    assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
+    assert_matches!(action, Some(ReleaseAction::WakeSoon));
     let (state, action) = expect_kept(state.apply_event(unreadable(false)));
-    assert!(matches!(action, Some(ReleaseAction::WakeSoon)));
+    assert_matches!(action, Some(ReleaseAction::WakeSoon));
     let (state, _) = expect_kept(state.apply_event(unreadable(false)));
-    assert!(matches!(state.apply_event(unreadable(false)), (None, None)));
-    assert!(matches!(
-        State::default().apply_event(unreadable(true)),
-        (None, None)
-    ));
+    assert_matches!(state.apply_event(unreadable(false)), (None, None));
+    assert_matches!(State::default().apply_event(unreadable(true)), (None, None));
 }
 
 /// If the case changes or a key is destroyed between the checks and the leaf, all checks are made
@@ -391,8 +389,8 @@ fn outdated_checks_are_made_again() {
         story.sealed_state().apply_event(held_back),
     ] {
         let (state, action) = expect_kept(next);
-        assert!(matches!(state, State::Due(_)));
-        assert!(matches!(action, Some(ReleaseAction::Check)));
+        assert_matches!(state, State::Due(_));
+        assert_matches!(action, Some(ReleaseAction::Check));
     }
 
     // An unusable checkpoint, or an intent that the leader refuses, does not make the release fail.
@@ -439,7 +437,7 @@ fn log_is_checked_before_each_partial() {
     let (state, action) = expect_kept(Story::new().sealed_state().apply_event(sent));
     assert!(state.is_under_way() && action.is_none());
     let (state, action) = expect_kept(state.apply_event(wake_event(None)));
-    assert!(matches!(action, Some(ReleaseAction::Send)));
+    assert_matches!(action, Some(ReleaseAction::Send));
     let frozen = ReleaseLoggedRefusal::from(FrozenRefusal::Frozen { index: 9 });
     let (state, action) = expect_kept(state.apply_event(ReleaseEvent::HeldBack(frozen.into())));
     assert!(!state.is_under_way() && action.is_none());
@@ -467,7 +465,7 @@ fn a_partial_that_was_not_taken_is_sent_again() {
     let (state, action) = expect_kept(state.apply_event(wake(Duration::ZERO)));
     assert!(action.is_none());
     let (_, action) = expect_kept(state.apply_event(wake(SEND_AGAIN)));
-    assert!(matches!(action, Some(ReleaseAction::Send)));
+    assert_matches!(action, Some(ReleaseAction::Send));
 }
 
 /// A new leader has none of the partials, and announces the waiting requests again. A request that
@@ -495,10 +493,7 @@ fn a_new_leader_gets_everything_again() {
         is_over: false,
         is_doubtful: true,
     };
-    assert!(matches!(
-        State::default().apply_event(doubtful),
-        (None, None)
-    ));
+    assert_matches!(State::default().apply_event(doubtful), (None, None));
 }
 
 /// No decrypted session part and no share outlives the key or capsules that it came from.
@@ -518,7 +513,7 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
                 .intended_state()
                 .apply_event(ReleaseEvent::Destroyed(destroyed)),
         );
-        assert!(matches!(state, State::Due(_)), "its parts are open");
+        assert_matches!(state, State::Due(_), "its parts are open");
 
         for state in [story.sealed_state(), story.delivered_state()] {
             let (state, action) =
@@ -539,7 +534,7 @@ fn partials_that_the_leader_lost_are_sent_again() {
     let (state, action) = expect_kept(delivered.apply_event(ReleaseEvent::Approved));
     assert!(matches!(&state, State::Sealed(outbox) if outbox.taken == 0) && action.is_none());
     let (_, action) = expect_kept(state.apply_event(wake_event(None)));
-    assert!(matches!(action, Some(ReleaseAction::Send)));
+    assert_matches!(action, Some(ReleaseAction::Send));
 }
 
 /// When a reviewer takes back a decision, the release starts again, even if its partials were
@@ -569,17 +564,14 @@ fn nothing_of_an_ended_request_stays() {
     };
     for state in story.all_lasting_states() {
         let name = format!("{state:?}");
-        assert!(matches!(state.apply_event(over()), (None, None)), "{name}");
+        assert_matches!(state.apply_event(over()), (None, None), "{name}");
     }
 
     let fetched = Arc::new(());
     let state = State::Foreseen(Some(fetched.clone()));
     let (due, _) = expect_kept(state.apply_event(ReleaseEvent::Approved));
     let acknowledged = Some(RequestEnd::Acknowledged);
-    assert!(matches!(
-        due.apply_event(wake_event(acknowledged)),
-        (None, None)
-    ));
+    assert_matches!(due.apply_event(wake_event(acknowledged)), (None, None));
     assert_eq!(Arc::strong_count(&fetched), 1);
 
     for end in [RequestEnd::Recalled, RequestEnd::Acknowledged] {
@@ -588,10 +580,7 @@ fn nothing_of_an_ended_request_stays() {
             story.delivered_state(),
             State::Foreseen(None),
         ] {
-            assert!(matches!(
-                state.apply_event(wake_event(Some(end))),
-                (None, None)
-            ));
+            assert_matches!(state.apply_event(wake_event(Some(end))), (None, None));
         }
     }
 
@@ -601,10 +590,7 @@ fn nothing_of_an_ended_request_stays() {
         at: Instant::now(),
         now: NOON.plus(SPOOL_LIFETIME + Duration::from_secs(1)),
     };
-    assert!(matches!(
-        story.delivered_state().apply_event(late),
-        (None, None)
-    ));
+    assert_matches!(story.delivered_state().apply_event(late), (None, None));
 }
 
 /// A recalled request that is still to be checked goes through the checks, so that the refusal is
@@ -614,9 +600,9 @@ fn a_recall_is_answered_by_the_checks() {
     let mut story = Story::new();
     let recalled = || wake_event(Some(RequestEnd::Recalled));
     let (_, action) = expect_kept(State::default().apply_event(recalled()));
-    assert!(matches!(action, Some(ReleaseAction::Check)));
+    assert_matches!(action, Some(ReleaseAction::Check));
     let (_, action) = expect_kept(story.intended_state().apply_event(recalled()));
-    assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
+    assert_matches!(action, Some(ReleaseAction::FindLeaf));
     let (_, action) = expect_kept(State::Refused.apply_event(recalled()));
     assert!(action.is_none());
 }

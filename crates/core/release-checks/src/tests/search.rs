@@ -1,6 +1,8 @@
 //! Tests searches for the users of a phone number or an IP address, and attacks on the sessions
 //! that a search selects.
 
+use std::assert_matches;
+
 use bailiwick_envelope::evidence::EvidenceRecord;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry};
@@ -138,16 +140,10 @@ fn an_entry_that_is_not_of_the_scope_is_refused() {
     }
 
     let refusal = refusal_after_change(|_, case| case.pages[0].sessions.clear());
-    assert!(matches!(
-        refusal,
-        ReleaseRefusal::Labels(LabelRefusal::NoSession(_))
-    ));
+    assert_matches!(refusal, ReleaseRefusal::Labels(LabelRefusal::NoSession(_)));
 
     let refusal = refusal_after_change(|_, case| case.pages[0].records.swap(0, 1));
-    assert!(matches!(
-        refusal,
-        ReleaseRefusal::Labels(LabelRefusal::Index { .. })
-    ));
+    assert_matches!(refusal, ReleaseRefusal::Labels(LabelRefusal::Index { .. }));
 
     let refusal = refusal_after_change(|_, case| {
         let first = case.pages[0].records[0].clone();

@@ -1,6 +1,7 @@
 //! Tests that an approval by passkey counts only after its reviewer has had time to check it, and
 //! that a decision which was taken back no longer counts.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
@@ -100,7 +101,7 @@ fn a_member_waits_for_its_own_reviewer_though_others_suffice() {
     world.approve(&case, seat(Role::Workflow, 3));
     assert!(world.run_checks(&case, seat(Role::Workflow, 2)).is_ok());
     let refused = world.release_refusal(&case, passkey_seat());
-    assert!(matches!(refused, ReleaseRefusal::OwnReviewer(_)));
+    assert_matches!(refused, ReleaseRefusal::OwnReviewer(_));
     assert!(refused.may_pass_later());
     world.now = NOON.plus(WAIT);
     assert!(world.run_checks(&case, passkey_seat()).is_ok());

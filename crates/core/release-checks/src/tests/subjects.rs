@@ -1,5 +1,7 @@
 //! Tests that approvers compare the accounts in an order with the pseudonyms in its request.
 
+use std::assert_matches;
+
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::order::{OrderDocument, SealedDocument};
 use bailiwick_envelope::request::DisclosureRequest;
@@ -107,10 +109,7 @@ fn pseudonym_checked_by_each_role() {
         );
 
         let refused = verify(&world, member_seat, &other, &sealed).unwrap_err();
-        assert!(
-            matches!(refused, SubjectRefusal::NotNamed { .. }),
-            "{refused:?}"
-        );
+        assert_matches!(refused, SubjectRefusal::NotNamed { .. });
 
         let refused = verify(&world, member_seat, &more, &sealed).unwrap_err();
         assert_eq!(refused, SubjectRefusal::NotNamed { line: 1 });
@@ -159,7 +158,7 @@ fn documents_of_others_are_refused() {
         ..theirs
     };
     let refused = verify(&world, member_seat, &good, &relabelled).unwrap_err();
-    assert!(matches!(refused, SubjectRefusal::Sealed(_)));
+    assert_matches!(refused, SubjectRefusal::Sealed(_));
 
     let mut elsewhere = good.clone();
     elsewhere.jurisdiction = "DE".parse().unwrap();
@@ -179,7 +178,7 @@ fn documents_of_others_are_refused() {
 
     let junk = seal(&mut world, b"no document", digest, member_seat);
     let refused = verify(&world, member_seat, &good, &junk).unwrap_err();
-    assert!(matches!(refused, SubjectRefusal::Malformed(_)));
+    assert_matches!(refused, SubjectRefusal::Malformed(_));
 
     let unordered = document(&["b", "a"]).to_bytes();
     assert!(OrderDocument::from_bytes(&unordered).is_err());

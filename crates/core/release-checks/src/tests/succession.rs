@@ -1,6 +1,7 @@
 //! Tests the replacement of approvers and reviewers: which roster updates an approver signs, when a
 //! successor starts to count, and what happens when only a reviewer leaves.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -112,23 +113,17 @@ fn a_member_signs_only_what_its_own_trust_file_says() {
     assert!(keys.sign_update(&roster, &update, &after).is_ok());
 
     let refused = keys.sign_update(&roster, &update, &before).unwrap_err();
-    assert!(
-        matches!(refused, SuccessionRefusal::Successor { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, SuccessionRefusal::Successor { .. }, "{refused}");
 
     let mut stolen = after.clone();
     stolen.former[0].departure = Departure::Stolen;
     let refused = keys.sign_update(&roster, &update, &stolen).unwrap_err();
-    assert!(
-        matches!(refused, SuccessionRefusal::Departure { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, SuccessionRefusal::Departure { .. }, "{refused}");
 
     let mut later = update.clone();
     later.signed.update.number = 2;
     let refused = keys.sign_update(&roster, &later, &after).unwrap_err();
-    assert!(matches!(refused, SuccessionRefusal::Roster(_)), "{refused}");
+    assert_matches!(refused, SuccessionRefusal::Roster(_), "{refused}");
 
     // The operator substitutes its own keys under the successor's name.
     let mut swapped = update.clone();
@@ -136,10 +131,7 @@ fn a_member_signs_only_what_its_own_trust_file_says() {
     successor.periods[0] = world.recipient.encapsulation_key();
 
     let refused = keys.sign_update(&roster, &swapped, &after).unwrap_err();
-    assert!(
-        matches!(refused, SuccessionRefusal::Offer { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, SuccessionRefusal::Offer { .. }, "{refused}");
 
     let itself = MemberKeys::new(name("workflow-3"), signing_key("workflow-3-b"));
     let refused = itself.sign_update(&roster, &update, &after).unwrap_err();
@@ -215,10 +207,7 @@ fn a_reviewer_leaves_a_member_that_stays() {
     assert_eq!(check_former(roster, former), Ok(()));
 
     let refused = check_quorum(&mut world, &case);
-    assert!(
-        matches!(refused, Err(QuorumRefusal::TooFew { counted: 1, .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(QuorumRefusal::TooFew { counted: 1, .. }));
 
     // A trust file cannot list a reviewer as both current and departed.
     let mut both = world.trust.roster.clone();

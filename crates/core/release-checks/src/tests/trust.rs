@@ -1,6 +1,8 @@
 //! Tests the parsing of trust files. Each kind of malformed file must give an error that names the
 //! field and the reason.
 
+use std::assert_matches;
+
 use bailiwick_envelope::IdentityKey;
 use bailiwick_types::Role;
 
@@ -75,10 +77,7 @@ fn trust_files_are_refused_with_field_and_reason() {
     let duplicate = format!("{text}\n{text}");
     assert!(parse_error(&duplicate).contains("listed twice"));
     let long = " ".repeat(super::super::trust::TRUST_FILE_BYTES + 1);
-    assert!(matches!(
-        TrustFile::parse(&long),
-        Err(TrustError::TooLong(_))
-    ));
+    assert_matches!(TrustFile::parse(&long), Err(TrustError::TooLong(_)));
 }
 
 #[test]
@@ -287,7 +286,7 @@ fn policy_copies_are_pinned() {
     let policy = world.policies.get(france()).unwrap().clone();
     world.trust.policies[0].digest.0[0] ^= 1;
     let error = PolicyCopies::new(&world.trust, vec![policy.clone()]).unwrap_err();
-    assert!(matches!(error, PolicyCopyError::Digest { .. }));
+    assert_matches!(error, PolicyCopyError::Digest { .. });
     world.trust.policies.clear();
     let error = PolicyCopies::new(&world.trust, vec![policy]).unwrap_err();
     assert_eq!(error, PolicyCopyError::Unknown(france()));

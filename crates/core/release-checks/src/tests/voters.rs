@@ -1,6 +1,7 @@
 //! Tests attacks on an approver's view of the audit log: by vaults outside the group, by voting
 //! vaults that sign forks, and by wrong clocks.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -70,7 +71,7 @@ fn a_trust_file_without_voters_follows_nobody() {
 
     let signed = world.leader_checkpoint(&world.leaves);
     let refused = VouchedCheckpoint::verify(signed, trust, &name("vault-1"));
-    assert!(matches!(refused, Err(FollowError::UnknownVoter { .. })));
+    assert_matches!(refused, Err(FollowError::UnknownVoter { .. }));
 
     let entry = line.trim_start_matches("voters = [").trim_end_matches(']');
     let other = entry.replace("vault-1", "vault-2");
@@ -188,7 +189,7 @@ fn a_shorter_log_that_never_was_is_a_fork() {
     let behind = folded
         .advance(&[], &world.verify_leader_checkpoint(&short), NOON)
         .unwrap_err();
-    assert!(matches!(behind, FollowError::Smaller { .. }));
+    assert_matches!(behind, FollowError::Smaller { .. });
     assert_eq!(ForkEvidence::from_error(&behind), None);
 
     world.leaves.truncate(1);
@@ -244,7 +245,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
 
         let refused =
             CosignedCheckpoint::verify(&notes[index], &world.trust, &followers[index], NOON);
-        assert!(matches!(refused, Err(CheckpointRefusal::TooFew { .. })));
+        assert_matches!(refused, Err(CheckpointRefusal::TooFew { .. }));
     }
 
     let vouched = world.verify_leader_checkpoint(&notes[1]);
@@ -288,7 +289,7 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         // no release, even if it is cosigned.
         let early = world.leader_checkpoint(&world.leaves[..2]);
         let refused = CosignedCheckpoint::verify(&early, &world.trust, &restarted, NOON);
-        assert!(matches!(refused, Err(CheckpointRefusal::NotFolded { .. })));
+        assert_matches!(refused, Err(CheckpointRefusal::NotFolded { .. }));
 
         let early = persist(restarted.clone()).cosign(keys, NOON).unwrap_err();
         let folded = 2;
@@ -309,6 +310,6 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let fork = restarted
             .advance(&rewritten[2..], &vouched, NOON)
             .unwrap_err();
-        assert!(matches!(fork, FollowError::Fork { .. }));
+        assert_matches!(fork, FollowError::Fork { .. });
     }
 }

@@ -1,6 +1,7 @@
 //! Scans the source code of all crates to check that only the release order can make a partial, the
 //! message with an approver's shares.
 
+use std::assert_matches;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -84,10 +85,7 @@ fn callers_are_not_trusted_to_check_access() {
         .iter()
         .filter(|path| text_without_tests(path).contains("seal_capsules("))
         .collect();
-    assert!(
-        matches!(sealers[..], [only] if only.ends_with("release-checks/src/keys/held.rs")),
-        "capsules can be made from {sealers:?}"
-    );
+    assert_matches!(sealers[..], [only] if only.ends_with("release-checks/src/keys/held.rs"), "capsules can be made from {sealers:?}");
 }
 
 #[test]

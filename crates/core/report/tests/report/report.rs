@@ -2,6 +2,7 @@
 //! verification reports any change to it.
 #![allow(clippy::unwrap_used, reason = "a failed unwrap is a failed test")]
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -259,10 +260,10 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
     for change in changes {
         let mut changed = openings.clone();
         change(&mut changed);
-        assert!(matches!(
+        assert_matches!(
             changed.verify(size, &root),
             Err(OpeningsError::OtherLog { .. })
-        ));
+        );
     }
 
     let mut changed = openings.clone();
@@ -661,7 +662,7 @@ fn a_search_is_no_disclosure() {
     };
     assert_eq!(check_with(SEARCH.0[0]), Ok(()));
     let hidden = check_with(2);
-    assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
+    assert_matches!(hidden, Err(DisclosuresError::Uncounted { .. }));
 }
 
 /// After a reviewer takes a decision back, approvers must release again. The last of those new
@@ -680,7 +681,7 @@ fn releases_are_counted_anew_after_a_take_back() {
         release(2, workflow, 2),
     ];
     let hidden = check_disclosures_counted(log.clone(), 0..20);
-    assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
+    assert_matches!(hidden, Err(DisclosuresError::Uncounted { .. }));
     log.push(tally(2, "FR", &[Event::Disclosed], 9, &[1]));
     assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
 }
@@ -720,7 +721,7 @@ fn a_disclosure_is_not_hidden_behind_a_forged_second_look() {
             release(2, other, 1),
         ];
         let hidden = check_disclosures_counted(log, 0..20);
-        assert!(matches!(hidden, Err(DisclosuresError::Uncounted { .. })));
+        assert_matches!(hidden, Err(DisclosuresError::Uncounted { .. }));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Tests which records an attacker can and cannot decrypt after copying an edge's memory.
 
+use std::assert_matches;
+
 use bailiwick_envelope::MacTag;
 use bailiwick_envelope::header::VerifiedHeader;
 use bailiwick_types::{Role, SlotMask};
@@ -251,10 +253,7 @@ fn refused_blocks_consume_nothing() {
 
     let bad = [world::phone(1, "1"), world::phone(2, "not digits")];
     let refused = sealer.seal(&bad, 1, world.now);
-    assert!(
-        matches!(refused, Err(SealError::Plaintext { index: 1, .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(SealError::Plaintext { index: 1, .. }));
     assert_eq!(sealer.next_block(), 0);
 
     world.seal(&mut sealer, &some_records());

@@ -1,6 +1,8 @@
 //! Tests attacks on the way an edge deals session keys to the members, and on the key certificate.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
+use std::assert_matches;
+
 use crate::world;
 use crate::world::*;
 use bailiwick_envelope::acknowledgement::{SessionAcknowledgement, Verdict};
@@ -145,10 +147,7 @@ fn header_part_swapped() {
     let mut swapped = header.header().clone();
     swap(&mut swapped);
     assert_ne!(swapped.id(), header.sid());
-    assert!(matches!(
-        world.verify(swapped),
-        Err(HeaderError::Signature(_))
-    ));
+    assert_matches!(world.verify(swapped), Err(HeaderError::Signature(_)));
 
     let signed = reseal(&world, &header, swap);
     for number in [1, 2] {
@@ -370,10 +369,7 @@ fn oversize_header_rejected() {
     let mut large = header.header().clone();
     large.parts[0].sealed.resize(HEADER_BYTES, 0);
     let signed = SessionHeader::sign(large.body, large.parts, &world.edge_key);
-    assert!(matches!(
-        world.verify(signed),
-        Err(HeaderError::Oversize(_))
-    ));
+    assert_matches!(world.verify(signed), Err(HeaderError::Oversize(_)));
 }
 
 /// Attack: an edge is restarted or restored from a backup, in order to reuse a session's labels and

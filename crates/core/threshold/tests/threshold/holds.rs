@@ -2,6 +2,7 @@
 //! as shredded, and how capsules keep held records openable.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -563,22 +564,16 @@ fn erasure_waits_for_capsules() {
     assert_eq!(decide(&[whole], Duration::ZERO), EraseDecision::Erase);
     for enough in [[0b011, 0b01111], [0b111, 0b00111]] {
         let now = decide(&[whole, enough], Duration::ZERO);
-        assert!(
-            matches!(now, EraseDecision::WaitForCapsules { .. }),
-            "{now:?}"
-        );
+        assert_matches!(now, EraseDecision::WaitForCapsules { .. });
 
         let after = decide(&[whole, enough], grace);
-        assert!(
-            matches!(after, EraseDecision::EraseWithAlarm(_)),
-            "{after:?}"
-        );
+        assert_matches!(after, EraseDecision::EraseWithAlarm(_));
         assert!(after.erases());
     }
 
     for few in [[0b001, 0b11111], [0b111, 0b00011], [0, 0]] {
         let now = decide(&[few, whole], Duration::ZERO);
-        assert!(matches!(now, EraseDecision::WaitForCapsules { .. }));
+        assert_matches!(now, EraseDecision::WaitForCapsules { .. });
         let after = decide(&[few, whole], DAY * 300);
         let EraseDecision::WaitWithAlarm(missing) = after else {
             panic!("{few:?}: {after:?}");
@@ -588,7 +583,7 @@ fn erasure_waits_for_capsules() {
 
     // A slot that does not exist in the committee does not count.
     let stranger = decide(&[[0b1000_0001, 0b11111]], grace);
-    assert!(matches!(stranger, EraseDecision::WaitWithAlarm(_)));
+    assert_matches!(stranger, EraseDecision::WaitWithAlarm(_));
 }
 
 /// Attack: a member's statement that it has capsules is forged, or concerns other records or

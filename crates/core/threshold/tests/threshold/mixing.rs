@@ -2,6 +2,8 @@
 //! place.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
+use std::assert_matches;
+
 use crate::world::*;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::header::VerifiedHeader;
@@ -92,10 +94,7 @@ fn mix_two_requests_releases_nothing() {
     let mut moved = sealed.clone();
     moved.place.request = world.request;
     let refused = open_partial(&world.recipient, &moved, &public).map(|_| ());
-    assert!(
-        matches!(refused, Err(OpenPartialError::Sealed(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(OpenPartialError::Sealed(_)));
 }
 
 /// Attack: members of the same committee release for different requests, and their partials are
@@ -142,7 +141,7 @@ fn a_partial_opens_at_its_place_only() {
         let mut moved = sealed.clone();
         change(&mut moved);
         let refused = open_partial(&world.recipient, &moved, &public).map(|_| ());
-        assert!(matches!(refused, Err(OpenPartialError::Sealed(_))));
+        assert_matches!(refused, Err(OpenPartialError::Sealed(_)));
     }
 }
 
@@ -206,7 +205,7 @@ fn stolen_partial_not_attributable() {
     let sealed = seal_partial(&mut world.rng, &to, &body, identity).unwrap();
     let (thief, thief_public) = DecapsulationKey::generate(&mut FixedRng::new(66));
     let stolen = open_partial(&thief, &sealed, &public).map(|_| ());
-    assert!(matches!(stolen, Err(OpenPartialError::Sealed(_))));
+    assert_matches!(stolen, Err(OpenPartialError::Sealed(_)));
 
     for period in &world.members[&(Role::Workflow, slot(1))].periods {
         assert!(open_partial(period, &sealed, &public).is_err());
@@ -225,5 +224,5 @@ fn stolen_partial_not_attributable() {
 
     let forged = seal_partial(&mut world.rng, &thief_public, &changed.body, other).unwrap();
     let refused = open_partial(&thief, &forged, &public).map(|_| ());
-    assert!(matches!(refused, Err(OpenPartialError::Signature(_))));
+    assert_matches!(refused, Err(OpenPartialError::Signature(_)));
 }

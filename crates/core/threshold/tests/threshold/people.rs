@@ -3,6 +3,7 @@
 //! members.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
+use std::assert_matches;
 use std::time::Duration;
 
 use crate::world::*;
@@ -212,7 +213,7 @@ fn a_roster_changes_only_by_t_of_each_role() {
     assert_eq!(refused, RosterError::Order);
     let mut other = sign(change(), &world, &[2, 3], &[1, 2]);
     other.update.departure = Departure::Stolen;
-    assert!(matches!(admit(other), Err(RosterError::Signature { .. })));
+    assert_matches!(admit(other), Err(RosterError::Signature { .. }));
 
     let mut own_key = change();
     let legal = world.certificate.body().legal_review.members[2].clone();
@@ -224,7 +225,7 @@ fn a_roster_changes_only_by_t_of_each_role() {
     same_house.successor.as_mut().unwrap().organisation = legal.organisation;
 
     let refused = admit(sign(same_house, &world, &[2, 3], &[1, 2])).unwrap_err();
-    assert!(matches!(refused, RosterError::Successor(_)), "{refused:?}");
+    assert_matches!(refused, RosterError::Successor(_));
     let mut out_of_order = change();
     out_of_order.number = 2;
 
@@ -234,7 +235,7 @@ fn a_roster_changes_only_by_t_of_each_role() {
     assert!(admit(whole.clone()).is_ok());
 
     // The same update cannot be replayed, because the next one must have number 2.
-    assert!(matches!(admit(whole), Err(RosterError::OutOfOrder { .. })));
+    assert_matches!(admit(whole), Err(RosterError::OutOfOrder { .. }));
 }
 
 /// Attack: a member is removed for cause, and keeps a copy of its keys. It can still open the parts
@@ -338,7 +339,7 @@ fn effective_threshold_shown() {
         } else {
             // The successor in the previous slot may sign only after a day.
             let early = roster.admit(signed.clone(), world.now).unwrap_err();
-            assert!(matches!(early, RosterError::TooFew { signed: 2, .. }));
+            assert_matches!(early, RosterError::TooFew { signed: 2, .. });
 
             let first = change.sign(
                 Role::Workflow,
@@ -348,7 +349,7 @@ fn effective_threshold_shown() {
             signed.signatures.insert(0, first);
 
             let early = roster.admit(signed.clone(), world.now).unwrap_err();
-            assert!(matches!(early, RosterError::MayNotSign { .. }));
+            assert_matches!(early, RosterError::MayNotSign { .. });
             world.now = world.now.plus(ROSTER_DELAY);
         }
 
@@ -621,16 +622,13 @@ fn unsigned_resupply_rejected() {
     for liar in [&legal, &third, &removed, &new.identity] {
         let forged = Resupply::sign(sent.place, sent.sealed.clone(), liar);
         let refused = taken.add_message(&forged, &new.periods[0]).unwrap_err();
-        assert!(
-            matches!(refused, ResupplyRefusal::Signature { .. }),
-            "{refused:?}"
-        );
+        assert_matches!(refused, ResupplyRefusal::Signature { .. });
     }
 
     let mut changed = sent.clone();
     changed.sealed[1130] ^= 1;
     let refused = taken.add_message(&changed, &new.periods[0]).unwrap_err();
-    assert!(matches!(refused, ResupplyRefusal::Signature { .. }));
+    assert_matches!(refused, ResupplyRefusal::Signature { .. });
 
     for (number, key) in [(1, &removed), (1, &new.identity), (7, &third)] {
         let place = ResupplyPlace {

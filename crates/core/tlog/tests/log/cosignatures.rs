@@ -1,5 +1,7 @@
 //! Tests `cosignature/v1` with an independent test vector, round trips and malformed input.
 
+use std::assert_matches;
+
 use bailiwick_tlog::{
     Checkpoint, KeyType, MAX_TIME_SECONDS, NoteSignature, NoteVerifier, NoteVerifyError, SignError,
     SignedCheckpoint, cosign, sign_checkpoint, verify_cosignature,
@@ -227,28 +229,28 @@ fn unreduced_scalar() {
 fn malformed_name_or_origin_is_not_signed() {
     let good = cosigned_checkpoint().checkpoint().clone();
     for name in ["", "a b", "a+b", "a\nb"] {
-        assert!(matches!(
+        assert_matches!(
             cosign(name, &key(7), &good, TIME),
             Err(SignError::Signature(_))
-        ));
-        assert!(matches!(
+        );
+        assert_matches!(
             sign_checkpoint(name, &key(7), &good),
             Err(SignError::Signature(_))
-        ));
+        );
     }
 
     let bad = Checkpoint {
         origin: "log.example\n7".to_owned(),
         ..good
     };
-    assert!(matches!(
+    assert_matches!(
         cosign(WITNESS, &key(7), &bad, TIME),
         Err(SignError::Checkpoint(_))
-    ));
-    assert!(matches!(
+    );
+    assert_matches!(
         sign_checkpoint(WITNESS, &key(7), &bad),
         Err(SignError::Checkpoint(_))
-    ));
+    );
 }
 
 proptest! {

@@ -1,6 +1,8 @@
 //! Tests features that only other logs' checkpoints and policies use: extension lines, and
 //! signatures and keys of unsupported kinds.
 
+use std::assert_matches;
+
 use bailiwick_tlog::policy::PolicyFault;
 use bailiwick_tlog::{
     Checkpoint, CheckpointError, LogPolicy, MAX_EXTENSION_BYTES, NotTrusted, NoteError,
@@ -129,10 +131,7 @@ fn unsupported_keys_of_a_policy_are_passed_over() {
     assert_eq!((policy.logs().len(), policy.witnesses().len()), (1, 1));
 
     let mut note = SignedCheckpoint::parse(&note_with_extension("")).unwrap();
-    assert!(matches!(
-        policy.verify(&note, 10),
-        Err(NotTrusted::TooFew { .. })
-    ));
+    assert_matches!(policy.verify(&note, 10), Err(NotTrusted::TooFew { .. }));
 
     note.add_signature(cosign(WITNESS, &key(7), &checkpoint(), 9).unwrap())
         .unwrap();

@@ -1,6 +1,8 @@
 //! Tests trust policies: one text for each kind of parse error, and which checkpoints a policy
 //! accepts.
 
+use std::assert_matches;
+
 use bailiwick_tlog::policy::PolicyFault;
 use bailiwick_tlog::{
     LogPolicy, NotTrusted, NoteVerifier, SignedCheckpoint, cosign, sign_checkpoint,
@@ -69,10 +71,7 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
         cosigned_note(&[("x1", 11, 50), ("x2", 99, 70), ("y1", 21, 60)]),
         cosigned_note(&[("x1", 11, 50), ("x2", 12, 1_000), ("y1", 21, 60)]),
     ] {
-        assert!(matches!(
-            policy.verify(&short, 100),
-            Err(NotTrusted::TooFew { .. })
-        ));
+        assert_matches!(policy.verify(&short, 100), Err(NotTrusted::TooFew { .. }));
     }
 }
 
@@ -104,7 +103,7 @@ fn another_log_and_an_unsigned_one_are_not_believed() {
     let signature = sign_checkpoint(ORIGIN, &key(1), &checkpoint).unwrap();
     let foreign = SignedCheckpoint::new(checkpoint, signature).unwrap();
     let refused = LogPolicy::parse(&policy()).unwrap().verify(&foreign, 100);
-    assert!(matches!(refused, Err(NotTrusted::OtherOrigin { .. })));
+    assert_matches!(refused, Err(NotTrusted::OtherOrigin { .. }));
 }
 
 /// In a policy with several logs, the checkpoint's origin selects the log, and the other logs' keys

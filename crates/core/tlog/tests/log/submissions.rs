@@ -1,6 +1,8 @@
 //! Tests the `add-checkpoint` request: the text that a log sends to a witness, and each response
 //! that the specification requires.
 
+use std::assert_matches;
+
 use bailiwick_tlog::{
     Hash, NotAdded, NoteVerifier, Submission, SubmissionError, WitnessState, sign_checkpoint,
 };
@@ -33,10 +35,10 @@ fn a_submission_is_read_as_it_was_written() {
         assert_eq!(Submission::parse(&wrong), Err(error), "{wrong}");
     }
 
-    assert!(matches!(
+    assert_matches!(
         Submission::parse("old 0\n\nx"),
         Err(SubmissionError::Note(_))
-    ));
+    );
 }
 
 #[test]

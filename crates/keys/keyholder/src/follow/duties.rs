@@ -294,6 +294,8 @@ async fn sleep_or_wait_forever(pause: Option<Duration>) {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_envelope::Canonical;
     use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
     use bailiwick_testkit::parties::france;
@@ -320,7 +322,7 @@ mod tests {
             (event_with_leaf(201), vec![200, 201]),
         ] {
             let error = faults.undecodable_event_error(&event);
-            assert!(matches!(error, LinkError::Malformed), "{error}");
+            assert_matches!(error, LinkError::Malformed, "{error}");
             assert_eq!(faults.unreadable_kinds, BTreeSet::from_iter(noted));
         }
     }

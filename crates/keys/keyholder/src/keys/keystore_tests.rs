@@ -1,5 +1,6 @@
 //! Tests which keys can be read from an approver's data folder, before and after an erasure.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -153,10 +154,7 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     assert_eq!(held_periods(&open(Some(&source))).expect("loads"), [0, 1]);
 
     let without = held_periods(&open(None));
-    assert!(
-        matches!(without, Err(KeystoreError::Damaged { .. })),
-        "{without:?}"
-    );
+    assert_matches!(without, Err(KeystoreError::Damaged { .. }));
 
     let wrapped = KeyFolder::new(&data, france());
     let first = Digest(kid(&id, 0).0);

@@ -381,6 +381,7 @@ impl Releases {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::time::Duration;
 
     use super::*;
@@ -407,7 +408,7 @@ mod tests {
         ]);
         let (request, answers) = next_inputs(&mut releases).await;
         assert_eq!(request, quick);
-        assert!(matches!(answers, Ok(Err(LinkError::Malformed))));
+        assert_matches!(answers, Ok(Err(LinkError::Malformed)));
 
         releases.remove(&quick);
         let moment = Duration::from_millis(10);

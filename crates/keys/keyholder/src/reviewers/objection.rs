@@ -63,6 +63,8 @@ fn to_fault(error: SendError) -> Fault {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_api::Refusal;
     use bailiwick_calls::CallFailure;
 
@@ -92,6 +94,6 @@ mod tests {
         }
 
         let refused = to_fault(CallFailure::Refused(Refusal::Store).into());
-        assert!(matches!(refused, Fault::Refused(Refusal::Store)));
+        assert_matches!(refused, Fault::Refused(Refusal::Store));
     }
 }

@@ -1,5 +1,6 @@
 //! Tests the change of a master key, and its rescue. `kill_tests` interrupts the change.
 
+use std::assert_matches;
 use std::fs::{File, Permissions};
 use std::io::Read;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
@@ -165,11 +166,11 @@ fn a_damaged_file_or_a_missing_new_key_changes_nothing() {
     let (before, old) = approver.fill();
     let begin = |source| change::begin(&approver.data, &old, source);
     let absent = MasterSource::KeyFile(folder.path().join("absent"));
-    assert!(matches!(begin(&absent), Err(KeystoreError::KeyFile(_))));
+    assert_matches!(begin(&absent), Err(KeystoreError::KeyFile(_)));
     let damaged = approver.data.join("FR/wraps/1.wrap");
     std::fs::write(&damaged, [7; 93]).expect("written");
     let refused = begin(&approver.new);
-    assert!(matches!(refused, Err(KeystoreError::Damaged { path, .. }) if path == damaged));
+    assert_matches!(refused, Err(KeystoreError::Damaged { path, .. }) if path == damaged);
     assert_eq!(approver.secrets(&approver.old), Some(before));
 }
 

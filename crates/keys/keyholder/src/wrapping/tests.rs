@@ -1,5 +1,7 @@
 //! Tests wrapping and unwrapping keys, and finishing an interrupted destruction.
 
+use std::assert_matches;
+
 use bailiwick_types::{Digest, Jurisdiction};
 
 use super::keys_at_rest::KeyState;
@@ -137,10 +139,7 @@ fn a_file_in_anothers_place_does_not_open() {
     ] {
         let (to, old) = swap(from, to);
         let read = keys.read(&wrapping, ID);
-        assert!(
-            matches!(read, Err(KeystoreError::Damaged { .. })),
-            "{read:?}"
-        );
+        assert_matches!(read, Err(KeystoreError::Damaged { .. }));
         std::fs::write(to, old).expect("put back");
     }
 
@@ -192,23 +191,23 @@ fn wrong_master_key_is_distinguished_from_damage() {
 
     let open = |source| Wrapping::open(place.folder.path(), &source, &mut bailiwick_random::rng());
     let other = open(MasterSource::KeyFile(path));
-    assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
+    assert_matches!(other, Err(KeystoreError::OtherMaster(_)));
 
     let passphrase_file = place.folder.path().join("passphrase");
     std::fs::write(&passphrase_file, "correct horse battery\nsecond line\n").expect("written");
     let other = open(MasterSource::PassphraseFile(passphrase_file.clone()));
-    assert!(matches!(other, Err(KeystoreError::OtherMaster(_))));
+    assert_matches!(other, Err(KeystoreError::OtherMaster(_)));
 
     std::fs::write(&passphrase_file, "short\n").expect("written");
     let refused = read_passphrase(&passphrase_file);
-    assert!(matches!(refused, Err(KeystoreError::Passphrase(_))));
+    assert_matches!(refused, Err(KeystoreError::Passphrase(_)));
 
     let absent = open(MasterSource::Credential("none".to_owned()));
     assert!(absent.is_err());
     std::fs::write(place.folder.path().join("wrapping"), b"junk").expect("written");
 
     let damaged = open(place.source.clone());
-    assert!(matches!(damaged, Err(KeystoreError::Damaged { .. })));
+    assert_matches!(damaged, Err(KeystoreError::Damaged { .. }));
 }
 
 #[test]
@@ -235,7 +234,7 @@ fn a_passphrase_opens_what_it_wrapped() {
     assert_eq!(reopened.unseal("b", &sealed), None);
 
     std::fs::write(&passphrase_file, "correct horse batterx\n").expect("written");
-    assert!(matches!(open(), Err(KeystoreError::OtherMaster(_))));
+    assert_matches!(open(), Err(KeystoreError::OtherMaster(_)));
 }
 
 /// A `wrapping` file that asks for too much memory is refused before the memory is allocated.

@@ -392,6 +392,7 @@ async fn read(response: Response<Incoming>) -> Result<(StatusCode, Bytes), EdgeF
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::path::PathBuf;
     use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -521,9 +522,7 @@ mod tests {
         assert!(overloaded.is_transient() && !overloaded.outcome_unknown());
         let refused = client.put(&records()).await.expect_err("400");
         assert!(!refused.is_transient() && !refused.outcome_unknown());
-        assert!(
-            matches!(refused, EdgeFailure::Refused { status: 400, error } if error.code == "overloaded")
-        );
+        assert_matches!(refused, EdgeFailure::Refused { status: 400, error } if error.code == "overloaded");
     }
 
     #[tokio::test]
@@ -532,7 +531,7 @@ mod tests {
         let (client, _) = client(vec![http("200 OK", "<html>"), none]).await;
         for what in ["no JSON", "a result short"] {
             let failure = client.put(&records()).await.expect_err(what);
-            assert!(matches!(failure, EdgeFailure::Malformed(200)), "{what}");
+            assert_matches!(failure, EdgeFailure::Malformed(200), "{what}");
         }
     }
 
@@ -581,7 +580,7 @@ mod tests {
         for _ in 0..99 {
             if client.put(&records()).await.is_err() {
                 let again = client.put(&records()).await;
-                assert!(matches!(again, Err(EdgeFailure::Unreachable { .. })));
+                assert_matches!(again, Err(EdgeFailure::Unreachable { .. }));
                 return;
             }
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -599,7 +598,7 @@ mod tests {
             .put(&records())
             .await
             .expect_err("no edge");
-        assert!(matches!(failure, EdgeFailure::Unreachable { .. }));
+        assert_matches!(failure, EdgeFailure::Unreachable { .. });
         assert_eq!(connections.load(Ordering::SeqCst), 0);
     }
 }

@@ -2,6 +2,7 @@
 //! with the same bytes, and never retry a definite refusal. It must never report "not done" for a
 //! call that may have been carried out.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -219,13 +220,13 @@ async fn a_deadline_says_whether_anything_may_have_been_done() {
     // answers are. The deadline leaves time to connect, so that there is a first attempt.
     let vault = alone(vec![Err(Refusal::Unknown), Err(Refusal::Unavailable)]).await;
     let failure = append(&cluster(&[&vault], "edge", SOON / 4)).await;
-    assert!(matches!(
+    assert_matches!(
         failure,
         Err(CallFailure::Deadline {
             outcome_unknown: true,
             ..
         })
-    ));
+    );
 }
 
 #[tokio::test]
@@ -288,7 +289,7 @@ async fn a_silent_node_uses_up_no_more_than_the_deadline() {
     let cluster = Cluster::new(options.clone());
     tokio::select! {
         biased;
-        failed = cluster.describe() => assert!(matches!(failed, Err(CallFailure::Deadline { .. }))),
+        failed = cluster.describe() => assert_matches!(failed, Err(CallFailure::Deadline { .. })),
         () = ticks => panic!("the call outlasts its deadline"),
     }
 
@@ -305,7 +306,7 @@ async fn a_node_has_minutes_to_look_through_its_folder() {
         .check_placement(&vault.address())
         .await;
     let expected = Refusal::Unavailable;
-    assert!(matches!(refused, Err(CallFailure::Refused(why)) if why == expected));
+    assert_matches!(refused, Err(CallFailure::Refused(why)) if why == expected);
     assert!(vault.patience() > Duration::from_secs(500));
 }
 
@@ -313,10 +314,10 @@ async fn a_node_has_minutes_to_look_through_its_folder() {
 async fn an_unauthorised_role_fails_without_retries() {
     let vault = alone(vec![answer(&stored())]).await;
     let cluster = cluster(&[&vault], "recipient", SOON);
-    assert!(matches!(
+    assert_matches!(
         append(&cluster).await,
         Err(CallFailure::NotAuthorised(Procedure::AppendBlocks))
-    ));
+    );
     assert!(vault.asked(Procedure::AppendBlocks).is_empty());
 }
 
@@ -324,10 +325,7 @@ async fn an_unauthorised_role_fails_without_retries() {
 async fn an_undecodable_reply_is_reported_as_malformed() {
     let vault = alone(vec![Ok(vec![9; 40].into())]).await;
     let failure = append(&cluster(&[&vault], "edge", SOON)).await;
-    assert!(
-        matches!(failure, Err(CallFailure::Malformed(_))),
-        "{failure:?}"
-    );
+    assert_matches!(failure, Err(CallFailure::Malformed(_)));
 }
 
 /// An attempt at a stalled leader and the election of the next one take more than five seconds.
@@ -347,7 +345,7 @@ async fn a_lookup_by_case_reference_outlasts_an_election() {
     let cluster = cluster(&[&vault], "auditor", 6 * SOON);
     let reference = "2026/4711".parse().expect("a reference");
     let found = find_request(&cluster, &reference, None, None).await;
-    assert!(matches!(found, Err(FindError::Unknown { .. })), "{found:?}");
+    assert_matches!(found, Err(FindError::Unknown { .. }));
 }
 
 #[tokio::test]
@@ -385,7 +383,7 @@ async fn a_request_is_found_on_any_page_without_sending_its_reference() {
     let vault = alone(vec![answer(&withheld)]).await;
     let auditor = cluster(&[&vault], "auditor", SOON);
     let found = find_request(&auditor, &reference, None, None).await;
-    assert!(matches!(found, Err(FindError::Silent { .. })), "{found:?}");
+    assert_matches!(found, Err(FindError::Silent { .. }));
     assert!(vault.asked(Procedure::FindNamed).is_empty());
 }
 

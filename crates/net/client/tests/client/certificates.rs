@@ -1,6 +1,7 @@
 //! Tests reading a jurisdiction's key certificates. A recipient of old records needs every
 //! certificate that the jurisdiction ever had.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_api::session::{CertificateList, ListCertificates};
@@ -75,5 +76,5 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
     assert_eq!(live.certificate.id(), world.certificate.body.id());
 
     let all = read_certificates(&reach("recipient"), &trust, france(), now).await;
-    assert!(matches!(all, Err(CertificatesError::Certificate { .. })));
+    assert_matches!(all, Err(CertificatesError::Certificate { .. }));
 }

@@ -1,6 +1,7 @@
 //! Tests reading an audit log. Every leaf must be under a checkpoint that the trusted approvers
 //! cosigned, and all checkpoints must belong to one history.
 
+use std::assert_matches;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -67,7 +68,7 @@ async fn forked_log_refused_between_pages() {
     .await;
     let cluster = cluster(&[&vault], "auditor", SOON);
     let read = read_log(&cluster, &trust, france(), 0).await;
-    assert!(matches!(read, Err(AuditError::Forked(_))), "{read:?}");
+    assert_matches!(read, Err(AuditError::Forked(_)));
 }
 
 #[tokio::test]
@@ -110,7 +111,7 @@ async fn a_changed_or_misplaced_leaf_is_refused() {
 
     let other = changed(|page| page.leaves[7].leaf.logged_at.0 += 1).await;
     let expected = CheckpointError::Inclusion(7);
-    assert!(matches!(other, Err(AuditError::Checkpoint(error)) if error == expected));
+    assert_matches!(other, Err(AuditError::Checkpoint(error)) if error == expected);
 
     let left_out = changed(|page| drop(page.leaves.remove(7))).await;
     let gap = matches!(

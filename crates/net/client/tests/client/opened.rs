@@ -1,6 +1,7 @@
 //! Tests the file that publishes a request once its gag has ended. It must show no more than the
 //! log proves, and nothing about any other request.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_client::opened::OpenedRequest;
@@ -48,10 +49,7 @@ async fn a_request_is_opened_once_notice_is_settled() {
     let mut world = disclosed(2);
     let trust = trust(&world);
     let early = opened(gagged, &trust).await;
-    assert!(
-        matches!(early, Err(ReceiptError::Wrong(WrongReceipt::Missing(_)))),
-        "{early:?}"
-    );
+    assert_matches!(early, Err(ReceiptError::Wrong(WrongReceipt::Missing(_))));
 
     settle(&mut world);
     let opened = opened(world, &trust).await.expect("opened");

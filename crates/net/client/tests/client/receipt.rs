@@ -3,6 +3,7 @@
 #[path = "../../../../core/envelope/tests/passkeys/signer.rs"]
 mod signer;
 
+use std::assert_matches;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -365,7 +366,7 @@ fn a_passkeys_decision_stands_in_a_receipt() {
 
     assert_eq!(verified(signer::decide), Ok(4));
     let wrong = |statement: &ApprovalStatement| signer::wrong_decisions(statement).remove(0).1;
-    assert!(matches!(verified(wrong), Err(WrongReceipt::Signature(_))));
+    assert_matches!(verified(wrong), Err(WrongReceipt::Signature(_)));
 }
 
 /// A release before both quorums approved is not a valid disclosure, so its receipt must not
@@ -374,17 +375,14 @@ fn a_passkeys_decision_stands_in_a_receipt() {
 fn a_release_without_both_quorums_before_it_has_no_receipt() {
     let world = disclosed(1);
     let refused = receipt(&world, ReceiptForm::Whole, of_request).verify(&trust(&world));
-    assert!(
-        matches!(
-            refused,
-            Err(WrongReceipt::TooFew {
-                role: Role::Workflow,
-                have: 1,
-                need: 2,
-                ..
-            })
-        ),
-        "{refused:?}"
+    assert_matches!(
+        refused,
+        Err(WrongReceipt::TooFew {
+            role: Role::Workflow,
+            have: 1,
+            need: 2,
+            ..
+        })
     );
 }
 
@@ -408,17 +406,14 @@ fn two_reviewers_of_one_slot_count_once() {
     });
 
     let refused = receipt(&world, ReceiptForm::Whole, of_request).verify(&trust);
-    assert!(
-        matches!(
-            refused,
-            Err(WrongReceipt::TooFew {
-                role: Role::Workflow,
-                have: 1,
-                need: 2,
-                ..
-            })
-        ),
-        "{refused:?}"
+    assert_matches!(
+        refused,
+        Err(WrongReceipt::TooFew {
+            role: Role::Workflow,
+            have: 1,
+            need: 2,
+            ..
+        })
     );
 }
 
@@ -545,10 +540,7 @@ async fn releases_around_a_take_back_are_no_disclosure() {
     let vault = vault(world, RequestState::Recalled, releases).await;
     let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
     let made = make_receipt(&cluster, &trust, (france(), id), ReceiptForm::Subject).await;
-    assert!(
-        matches!(made, Err(ReceiptError::NotDisclosed(_))),
-        "{made:?}"
-    );
+    assert_matches!(made, Err(ReceiptError::NotDisclosed(_)));
 
     let kinds = opened_kinds(recalled(), &trust).await;
     assert_eq!(kinds, [LeafKind::Request, LeafKind::Statement]);
@@ -581,10 +573,7 @@ async fn too_few_releases_for_the_certificate_are_no_disclosure() {
     let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
     let whose = (france(), request().id());
     let made = make_receipt(&cluster, &trust, whose, ReceiptForm::Subject).await;
-    assert!(
-        matches!(made, Err(ReceiptError::NotDisclosed(_))),
-        "{made:?}"
-    );
+    assert_matches!(made, Err(ReceiptError::NotDisclosed(_)));
 }
 
 /// A receipt omits an approval that was taken back, and any release that relied on it. Here the
@@ -720,8 +709,5 @@ fn a_receipt_of_strangers_is_refused() {
     let world = disclosed(2);
     let strangers = World::of_strangers();
     let refused = receipt(&world, ReceiptForm::Whole, of_request).verify(&trust(&strangers));
-    assert!(
-        matches!(refused, Err(WrongReceipt::Checkpoint(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(WrongReceipt::Checkpoint(_)));
 }

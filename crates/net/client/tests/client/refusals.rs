@@ -1,6 +1,7 @@
 //! Tests that the client tells the meanings of a refusal apart. An old vault must cause an error,
 //! and never an empty answer.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_api::Refusal;
@@ -47,19 +48,13 @@ async fn a_typed_call_tells_an_old_vault_from_a_missing_item() {
         cluster.send(home(), calls::READ_FREEZE, &home()).await
     };
     let too_old = send(unknown_operation(Procedure::ReadFreeze)).await;
-    assert!(matches!(too_old, Err(SendError::TooOld(_))), "{too_old:?}");
+    assert_matches!(too_old, Err(SendError::TooOld(_)));
 
     let missing = send(missing_request()).await;
-    assert!(
-        matches!(missing, Err(SendError::NotFound(_))),
-        "{missing:?}"
-    );
+    assert_matches!(missing, Err(SendError::NotFound(_)));
 
     let no_group = send(missing_group(GroupId(1))).await;
-    assert!(
-        matches!(no_group, Err(SendError::Failed(_))),
-        "{no_group:?}"
-    );
+    assert_matches!(no_group, Err(SendError::Failed(_)));
 }
 
 #[tokio::test]
@@ -81,10 +76,7 @@ async fn a_vault_that_is_too_old_causes_an_error_and_no_empty_answer() {
 #[tokio::test]
 async fn a_vault_without_the_group_does_not_make_a_request_count_as_deleted() {
     let (_vault, cluster) = refusing_vault(missing_request()).await;
-    assert!(matches!(
-        find_request(&cluster, france(), REQUEST).await,
-        Ok(None)
-    ));
+    assert_matches!(find_request(&cluster, france(), REQUEST).await, Ok(None));
     let (_vault, cluster) = refusing_vault(missing_group(GroupId(1))).await;
     assert!(find_request(&cluster, france(), REQUEST).await.is_err());
 }

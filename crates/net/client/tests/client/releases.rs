@@ -2,6 +2,7 @@
 //! selection. A recipient finds the release of every approver whose shares it used in the cosigned
 //! log.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -146,22 +147,16 @@ async fn a_reviewer_signs_only_a_consistent_view() {
     assert_eq!(statement.checklist, checklist_digest("answers"));
 
     let other = sign(RequestId([9; 32]), &view);
-    assert!(matches!(other, Err(ReviewError::OtherRequest(_))));
+    assert_matches!(other, Err(ReviewError::OtherRequest(_)));
 
     // The vault returns a wider scope under the id that the reviewer asked for.
     let mut widened = view.clone();
     widened.request.scope[0].to = Minute(99);
-    assert!(matches!(
-        sign(view.id, &widened),
-        Err(ReviewError::OtherRequest(_))
-    ));
+    assert_matches!(sign(view.id, &widened), Err(ReviewError::OtherRequest(_)));
 
     let mut swapped = view.clone();
     swapped.selection.request = RequestId([9; 32]);
-    assert!(matches!(
-        sign(view.id, &swapped),
-        Err(ReviewError::OtherSelection)
-    ));
+    assert_matches!(sign(view.id, &swapped), Err(ReviewError::OtherSelection));
 }
 
 /// Builds an approver's release of `view`, signed with `key`.
@@ -307,7 +302,7 @@ async fn a_leaf_of_another_release_is_refused() {
     );
 
     let genesis = look(vec![(role, member, 0)], |_, _| {}).await;
-    assert!(matches!(genesis, Err(ReleaseError::OtherLeaf { .. })));
+    assert_matches!(genesis, Err(ReleaseError::OtherLeaf { .. }));
 }
 
 /// The vaults deleted the partials when the records were acknowledged, so the recipient must not

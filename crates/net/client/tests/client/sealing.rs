@@ -1,6 +1,7 @@
 //! Tests the sealing lanes. No record is sealed under a session that the approvers cannot open, a
 //! retry sends identical bytes, and a session in an unknown state is never used again.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -216,10 +217,7 @@ async fn an_abandoned_call_does_not_wait_for_its_blocks_deadline() {
     let abandoned = |_| until_asked(&leader.vault, Procedure::AppendBlocks, 1).boxed();
     let call = store_until(vec![&sealing], records, abandoned);
     let results = tokio::time::timeout(SOON * 6, call).await.expect("ends");
-    assert!(
-        matches!(results[..], [Ok(record)] if record.sealed == Sealed::Unknown),
-        "{results:?}"
-    );
+    assert_matches!(results[..], [Ok(record)] if record.sealed == Sealed::Unknown, "{results:?}");
 }
 
 #[tokio::test]
@@ -465,10 +463,7 @@ async fn edge_rejects_older_period() {
         vec![record(1)],
     )
     .await;
-    assert!(
-        matches!(refused, Err(SealingError::NoSession(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(SealingError::NoSession(_)));
     assert!(leader.opened().is_empty() && leader.blocks().is_empty());
 }
 
@@ -646,13 +641,10 @@ async fn a_full_queue_refuses_at_once_and_counts_records() {
     }
 
     let refused = put(&sealing, (0..4096).map(record).collect()).await;
-    assert!(
-        matches!(refused, Err(SealingError::Overloaded)),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(SealingError::Overloaded));
 
     let over = put(&sealing, (0..4097).map(record).collect()).await;
-    assert!(matches!(over, Err(SealingError::Record(_))), "{over:?}");
+    assert_matches!(over, Err(SealingError::Record(_)));
     assert!(
         put(&sealing, Vec::new())
             .await
@@ -817,10 +809,7 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
     let records =
         [record(1), address(2), record(3)].map(|record| PreparedRecord::new(home(), record, 1));
     let results = store(vec![&sealing], records.into()).await;
-    assert!(
-        matches!(results[..], [Err(_), Ok(address), Err(_)] if address.sealed == Sealed::Stored),
-        "{results:?}"
-    );
+    assert_matches!(results[..], [Err(_), Ok(address), Err(_)] if address.sealed == Sealed::Stored, "{results:?}");
 
     let fault = sealing.number_fault().expect("the edge reports it");
     assert!(fault.contains("no keys for phone numbers"), "{fault}");

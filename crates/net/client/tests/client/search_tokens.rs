@@ -1,5 +1,6 @@
 //! Tests that the trust file alone decides whether records get search tokens.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -42,7 +43,7 @@ async fn records_have_tokens_if_the_trust_file_enables_a_search() {
         let mut prepared = PreparedRecord::new(home(), record(1), 1);
         prepared.identifier = Some(SubjectPseudonym([3; 16]));
         let results = store(vec![&sealing], vec![prepared]).await;
-        assert!(matches!(results[..], [Ok(_)]), "{results:?}");
+        assert_matches!(results[..], [Ok(_)], "{results:?}");
 
         let sent = only_block(&vault.asked(Procedure::AppendBlocks)[0]);
         let block = SealedBlock::from_wire(&sent).expect("a block");

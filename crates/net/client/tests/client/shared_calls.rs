@@ -1,6 +1,7 @@
 //! Tests that the blocks for several groups of one vault share a message, and still have their own
 //! replies and retries.
 
+use std::assert_matches;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -225,15 +226,12 @@ async fn a_call_without_a_reply_in_its_stream_has_an_unknown_outcome() {
     let [Err(SendError::Failed(failure)), Ok(()), Ok(())] = &results[..] else {
         panic!("{results:?}");
     };
-    assert!(
-        matches!(
-            failure,
-            CallFailure::Deadline {
-                outcome_unknown: true,
-                ..
-            }
-        ),
-        "{failure:?}"
+    assert_matches!(
+        failure,
+        CallFailure::Deadline {
+            outcome_unknown: true,
+            ..
+        }
     );
 }
 

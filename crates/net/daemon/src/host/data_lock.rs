@@ -69,6 +69,8 @@ impl DataLock {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -76,10 +78,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let data = folder.path().join("data");
         let first = DataLock::take(&data).expect("free");
-        assert!(matches!(
-            DataLock::take(&data),
-            Err(DataLockError::Taken(_))
-        ));
+        assert_matches!(DataLock::take(&data), Err(DataLockError::Taken(_)));
         let _inherited = first.file.try_clone().expect("a copy");
         drop(first);
         DataLock::take(&data).expect("free again");

@@ -1,6 +1,7 @@
 //! Tests calls: replies, refusals, deadlines, concurrency, and whether the outcome is known after a
 //! failure.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_transport::{
@@ -174,21 +175,21 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
         cluster: Some(ClusterId([2; 16])),
         ..Hello::default()
     };
-    assert!(matches!(dial(other).await, Err(ConnectError::Cluster)));
+    assert_matches!(dial(other).await, Err(ConnectError::Cluster));
 
     let newer = Hello {
         protocol: 4,
         oldest: 3,
         ..Hello::default()
     };
-    assert!(matches!(
+    assert_matches!(
         dial(newer).await,
         Err(ConnectError::Protocol {
             ours: 4,
             oldest: 3,
             theirs: 2
         })
-    ));
+    );
     assert_eq!(rig.server.counters().refused(RefusalReason::Hello), 2);
 
     let unknown = dial(Hello::default())
@@ -220,10 +221,10 @@ async fn the_pool_shares_reconnects_and_backs_off() {
     let bulk = pool.connection(&address, &expect, Purpose::Bulk).await;
     assert_eq!(rig.server.counters().open(), 2, "bulk has its own");
     let edge = ExpectedPeer::edge();
-    assert!(matches!(
+    assert_matches!(
         pool.connection(&address, &edge, Purpose::Interactive).await,
         Err(ConnectError::UnexpectedPeer { .. })
-    ));
+    );
 
     first.expect("connects").close();
     again.expect("connects").closed().await;
@@ -240,12 +241,10 @@ async fn the_pool_shares_reconnects_and_backs_off() {
 
     let nobody = &closed.local_addr().expect("bound").to_string();
     let refused = pool.connection(nobody, &expect, Purpose::Interactive).await;
-    assert!(matches!(refused, Err(ConnectError::Unreachable { .. })));
+    assert_matches!(refused, Err(ConnectError::Unreachable { .. }));
 
     let waiting = pool.connection(nobody, &expect, Purpose::Interactive).await;
-    assert!(matches!(
-        &waiting,
+    assert_matches!(&waiting,
         Err(ConnectError::BackingOff { failures: 1, reason, .. })
-            if *reason == format!("cannot reach {nobody}")
-    ));
+            if *reason == format!("cannot reach {nobody}"));
 }

@@ -1,6 +1,7 @@
 //! Tests that expired revocation lists and expired or revoked certificates are refused by both
 //! sides, even on open connections.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_testkit::stalls::undisturbed;
@@ -53,7 +54,7 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
         assert!(list.issuer.contains("authority"), "{}", list.issuer);
 
         let refused = rig.dial(&edge).await;
-        assert!(matches!(refused, Err(ConnectError::Handshake { .. })));
+        assert_matches!(refused, Err(ConnectError::Handshake { .. }));
         let called = open.call(Procedure::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "{called:?}");
 
@@ -74,7 +75,7 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
         std::fs::write(lists, list).expect("written");
 
         let dialled = rig.dial(&load(&client)).await;
-        assert!(matches!(dialled, Err(ConnectError::Handshake { .. })));
+        assert_matches!(dialled, Err(ConnectError::Handshake { .. }));
     })
     .await;
 }

@@ -1,5 +1,7 @@
 //! Tests which certificate authorities may issue certificates for which roles.
 
+use std::assert_matches;
+
 use bailiwick_transport::{AuthorityFamily, ConnectError, ServerOptions, TlsError, TlsIdentity};
 use bailiwick_types::PeerRole;
 use rustls::pki_types::CertificateDer;
@@ -78,10 +80,7 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
     rig.dial(&control).await.expect("the control connects");
 
     let refused = rig.dial(&load(&client)).await;
-    assert!(
-        matches!(refused, Err(ConnectError::Handshake { .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ConnectError::Handshake { .. }));
 }
 
 #[test]
@@ -92,8 +91,5 @@ fn a_family_without_roles_is_refused() {
         authorities: issued.files.authorities.clone(),
     }];
     let refused = TlsIdentity::load(issued.files.clone(), name(DOMAIN));
-    assert!(
-        matches!(refused, Err(TlsError::NoRoles { .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(TlsError::NoRoles { .. }));
 }

@@ -1,6 +1,7 @@
 //! Tests that oversized frames, huge claimed lengths, slow clients and floods of connections use
 //! bounded resources, and do not affect other peers.
 
+use std::assert_matches;
 use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
@@ -109,7 +110,7 @@ async fn oversized_payloads_are_refused_before_sending() {
         .await;
     assert_eq!(called, Err(CallError::TooLarge { length }));
     let opened = client.open(Procedure::AppendBlocks, over).await;
-    assert!(matches!(opened, Err(CallError::TooLarge { .. })));
+    assert_matches!(opened, Err(CallError::TooLarge { .. }));
     others_unaffected(&client).await;
 }
 
@@ -356,7 +357,7 @@ async fn connection_floods_without_a_handshake_shut_nobody_out() {
         let read = timeout(SOON, socket.read(&mut [0; 1]))
             .await
             .expect("closed");
-        assert!(matches!(read, Ok(0) | Err(_)));
+        assert_matches!(read, Ok(0) | Err(_));
     }
 }
 
@@ -376,7 +377,7 @@ async fn connection_floods_are_capped_per_peer_and_others_unaffected() {
     }
 
     for _ in 0..20 {
-        assert!(matches!(rig.dial(&greedy).await, Err(ConnectError::Busy)));
+        assert_matches!(rig.dial(&greedy).await, Err(ConnectError::Busy));
     }
 
     assert_eq!(
@@ -410,7 +411,7 @@ async fn connection_floods_are_capped_in_total() {
     }
 
     let one_more = rig.authority.tls("spiffe://bailiwick.example/edge/late");
-    assert!(matches!(rig.dial(&one_more).await, Err(ConnectError::Busy)));
+    assert_matches!(rig.dial(&one_more).await, Err(ConnectError::Busy));
     assert_eq!(
         rig.server
             .counters()

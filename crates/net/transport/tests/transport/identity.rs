@@ -1,6 +1,7 @@
 //! Tests that both clients and servers refuse certificates with a wrong, missing or untrusted
 //! identity.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use bailiwick_transport::{
@@ -216,7 +217,7 @@ async fn clients_refuse_a_revoked_expired_or_nameless_server() {
 
     rig.authority.revoke(&[server.serial], &mut client);
     let dialled = rig.dial(&load(&client)).await;
-    assert!(matches!(dialled, Err(ConnectError::Handshake { .. })));
+    assert_matches!(dialled, Err(ConnectError::Handshake { .. }));
 
     let mut expired = Claims::of(VAULT);
     expired.years = (2020, 2021);
@@ -224,7 +225,7 @@ async fn clients_refuse_a_revoked_expired_or_nameless_server() {
     let tls = load(&authority.issue(&expired));
     let rig = Rig::with(authority, tls, ServerOptions::default()).await;
     let dialled = rig.dial(&rig.authority.tls(EDGE)).await;
-    assert!(matches!(dialled, Err(ConnectError::Handshake { .. })));
+    assert_matches!(dialled, Err(ConnectError::Handshake { .. }));
 }
 
 /// A client refuses a server with an unexpected role or id. An empty list of expected roles accepts
@@ -251,10 +252,7 @@ async fn servers_of_the_wrong_role_or_id_are_refused_by_the_client() {
 
     for expect in wrong {
         let dialled = dial(expect.clone()).await;
-        assert!(
-            matches!(dialled, Err(ConnectError::Handshake { .. })),
-            "{expect:?}"
-        );
+        assert_matches!(dialled, Err(ConnectError::Handshake { .. }), "{expect:?}");
     }
 
     assert!(dial(ExpectedPeer::vault().with_id(name("1"))).await.is_ok());
@@ -369,33 +367,24 @@ fn unfit_files_are_refused_at_load() {
 
     let mut missing = good.files.clone();
     missing.key = good.directory.path().join("absent.pem");
-    assert!(matches!(load(missing), Err(TlsError::Read { .. })));
+    assert_matches!(load(missing), Err(TlsError::Read { .. }));
 
     let mut mismatched = good.files.clone();
     mismatched.key = other.files.key.clone();
-    assert!(matches!(load(mismatched), Err(TlsError::Configuration(_))));
+    assert_matches!(load(mismatched), Err(TlsError::Configuration(_)));
 
     let empty = good.directory.path().join("empty.pem");
     std::fs::write(&empty, "").expect("written");
     let mut none = good.files.clone();
     none.authorities = empty.clone();
-    assert!(
-        matches!(load(none), Err(TlsError::Pem { .. })),
-        "no authorities"
-    );
+    assert_matches!(load(none), Err(TlsError::Pem { .. }), "no authorities");
 
     let mut none = good.files.clone();
     none.revocations = Some(empty);
-    assert!(
-        matches!(load(none), Err(TlsError::Pem { .. })),
-        "empty revocations"
-    );
+    assert_matches!(load(none), Err(TlsError::Pem { .. }), "empty revocations");
 
     let foreign = authority.issue(&Claims::of("spiffe://other.example/edge/edge-1"));
-    assert!(matches!(
-        load(foreign.files.clone()),
-        Err(TlsError::Identity { .. })
-    ));
+    assert_matches!(load(foreign.files.clone()), Err(TlsError::Identity { .. }));
 }
 
 /// A server that has no revocation list from a client's authority cannot check the certificate's

@@ -1,5 +1,6 @@
 //! Tests how processes give each other revocation lists, and which lists they refuse.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -61,10 +62,7 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
         .expect("the revocation closes it");
 
     let refused = exchange(&rig, &thief_tls).await;
-    assert!(
-        matches!(refused, Err(ExchangeError::Connection(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ExchangeError::Connection(_)));
 
     // Neither a peer, a reload nor a restart brings an older list back.
     exchange(&rig, &edge_tls).await.expect("passed on");
@@ -131,10 +129,7 @@ async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
 
     let restored = start(&edge, &forgetful);
     let refused = exchange(&rig, &restored).await;
-    assert!(
-        matches!(refused, Err(ExchangeError::NotAccepted(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ExchangeError::NotAccepted(_)));
 
     let read = read_lists(&restored, &rig.address(), &ExpectedPeer::vault()).await;
     let der = |pem: &String| CertificateRevocationListDer::from_pem_slice(pem.as_bytes()).ok();
@@ -195,10 +190,7 @@ async fn a_server_that_exchanges_no_lists_is_not_disturbed() {
     let rig = Rig::new(ServerOptions::default()).await;
     let edge = rig.authority.issue(&Claims::of(EDGE));
     let outcome = exchange(&rig, &start(&edge, &aged(&rig.authority, 0, &[]))).await;
-    assert!(
-        matches!(outcome, Err(ExchangeError::NotSupported)),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Err(ExchangeError::NotSupported));
     assert_eq!(rig.server_tls.revocation_lists(), []);
     for reason in [RefusalReason::Handshake, RefusalReason::Hello] {
         assert_eq!(rig.server.counters().refused(reason), 0);

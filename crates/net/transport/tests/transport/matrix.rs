@@ -1,5 +1,6 @@
 //! Tests the authorisation of every role for every operation against the table in the manual.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_transport::{CallError, Procedure, RefusalReason, ServerOptions, allowed};
@@ -83,8 +84,9 @@ async fn the_server_asks_the_matrix_before_the_handler_runs() {
                     assert_eq!(result, Err(CallError::NotServed), "{role} {operation}");
                     not_served += 1;
                 }
-                (true, true) => assert!(
-                    matches!(result, Ok(_) | Err(CallError::Refused { code: 77, .. })),
+                (true, true) => assert_matches!(
+                    result,
+                    Ok(_) | Err(CallError::Refused { code: 77, .. }),
                     "{role} {operation} {result:?}"
                 ),
             }

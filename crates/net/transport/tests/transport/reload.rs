@@ -1,6 +1,7 @@
 //! Tests reloading certificates and revocation lists, and the maximum age and idle timeout of open
 //! connections.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_transport::{
@@ -37,7 +38,7 @@ async fn reload_picks_up_a_new_revocation_list_and_closes_what_it_revokes() {
     .await;
 
     let again = rig.dial(&victim_tls).await;
-    assert!(matches!(again, Err(ConnectError::Handshake { .. })));
+    assert_matches!(again, Err(ConnectError::Handshake { .. }));
     assert!(
         honest
             .call(Procedure::Directory, Bytes::new(), SOON)
@@ -76,9 +77,9 @@ async fn a_bad_reload_changes_nothing() {
     let other = Claims::of("spiffe://bailiwick.example/vault/eu-west/2");
     rig.authority.reissue(&other, &mut server);
     let changed = rig.server_tls.reload();
-    assert!(matches!(changed, Err(TlsError::IdentityChanged { .. })));
+    assert_matches!(changed, Err(TlsError::IdentityChanged { .. }));
     std::fs::write(&server.files.certificate, "garbage").expect("written");
-    assert!(matches!(rig.server_tls.reload(), Err(TlsError::Pem { .. })));
+    assert_matches!(rig.server_tls.reload(), Err(TlsError::Pem { .. }));
     assert!(rig.dial(&rig.authority.tls(EDGE)).await.is_ok());
 }
 

@@ -1,5 +1,6 @@
 //! Tests streams: message order, normal ends, refusals, aborts and flow control.
 
+use std::assert_matches;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -171,7 +172,7 @@ async fn stream_floods_are_refused_beyond_the_connections_limit() {
     }
 
     let over = client.open(Procedure::OpenSession, Bytes::new()).await;
-    assert!(matches!(over, Err(CallError::Busy)));
+    assert_matches!(over, Err(CallError::Busy));
     assert_eq!(
         rig.server
             .counters()

@@ -122,6 +122,8 @@ impl FoundFile {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_policy::connection::Connection;
     use bailiwick_threshold::Identifier;
     use bailiwick_types::Timestamp;
@@ -256,7 +258,7 @@ mod tests {
         let chosen = ["02020202".to_owned()];
         let opened = results(ADDRESS, [(AT, PORT, false); 2]).map(|result| {
             let unchosen = result.clone().choose_people(&[]);
-            assert!(matches!(unchosen, Err(FoundError::Choice(_))));
+            assert_matches!(unchosen, Err(FoundError::Choice(_)));
             result.choose_people(&chosen).expect("a choice").len()
         });
         assert_eq!(opened, [0, 1]);

@@ -293,6 +293,8 @@ impl Searched {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::entry::tests::ORDER;
     use crate::found::tests::searched;
@@ -507,7 +509,7 @@ mod tests {
         let two = [used(PORT), used(OTHER)];
         let logins = [login(PORT, 0), login(OTHER, -2400)];
         let unchosen = opened(&two, &logins, &[]);
-        assert!(matches!(unchosen, Err(FoundError::Choice(_))));
+        assert_matches!(unchosen, Err(FoundError::Choice(_)));
         assert_eq!(opened(&two, &logins, &["01010101"]), Ok(vec![1]));
         let weak = opened(&two, &logins, &["02020202"]);
         assert_eq!(weak, Err(FoundError::Incomplete));

@@ -1,5 +1,7 @@
 //! Tests the file of search results as a whole.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::header::{HeaderBody, SessionHeader};
 use bailiwick_envelope::label::Label;
@@ -356,7 +358,7 @@ fn a_repeated_order_means_the_holder_of_its_first_minute() {
         people([&held, &again, &taken].into_iter(), &mut Vec::new()),
     )]);
     let uncut = found.proofs(&order, None, &key, &[]);
-    assert!(matches!(uncut, Err(FoundError::Choice(_))), "{uncut:?}");
+    assert_matches!(uncut, Err(FoundError::Choice(_)));
 
     for mut file in [found.clone().brief(&order), found] {
         file.keep_until(Minute(first_minute));
@@ -455,10 +457,7 @@ fn both_forms_of_a_number_have_one_list_of_people() {
         .expect("searched");
     let records: Vec<usize> = found.people.iter().map(|person| person.records).collect();
     assert_eq!(records, [2, 1]);
-    assert!(matches!(
-        found.choose_people(&[]),
-        Err(FoundError::Choice(_))
-    ));
+    assert_matches!(found.choose_people(&[]), Err(FoundError::Choice(_)));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests the decisions of a submission. The stories run the whole sequence against a cluster.
 
+use std::assert_matches;
+
 use bailiwick_api::Refusal;
 use bailiwick_api::desk::EnterRequest;
 use bailiwick_client::CallFailure;
@@ -148,10 +150,7 @@ fn an_account_id_that_looks_like_a_national_number_or_an_address_gets_a_warning(
         .accounts
         .extend(subjects.map(str::to_owned));
     let warning = doubtful_accounts_warning(&entered);
-    assert!(
-        matches!(warning, Some(Warning::DoubtfulAccounts(2))),
-        "{warning:?}"
-    );
+    assert_matches!(warning, Some(Warning::DoubtfulAccounts(2)));
 }
 
 #[test]

@@ -2,6 +2,8 @@
 #![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+use std::assert_matches;
+
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::assessment::{AssessedDisposition, Assessment};
 use bailiwick_envelope::case::CaseView;
@@ -255,7 +257,7 @@ fn a_rule_refuses_an_order_in_the_same_words_with_and_without_records() {
         view.refusal = (state == RequestState::Refused).then_some(code);
         outline(&order, &[request(view, &key)], &[])
     });
-    assert!(matches!(with.parts[0].status, Status::Refused(_)));
+    assert_matches!(with.parts[0].status, Status::Refused(_));
     assert_eq!(with, without);
 }
 
@@ -352,11 +354,11 @@ fn approvers_without_the_policy_refuse_an_order_that_has_no_records() {
 
     let four = [Workflow, Workflow, LegalReview, LegalReview];
     let no_policy = RefusalCode::NotReachableUseMla;
-    assert!(matches!(status(no_policy, &four), Status::Refused(_)));
+    assert_matches!(status(no_policy, &four), Status::Refused(_));
     assert_eq!(status(no_policy, &four[..3]), Status::Open);
 
     let unreadable = status(RefusalCode::InsufficientInformation, &four);
-    assert!(matches!(unreadable, Status::NoData { .. }));
+    assert_matches!(unreadable, Status::NoData { .. });
 }
 
 #[test]
@@ -664,9 +666,6 @@ fn the_letter_of_an_incomplete_search_does_not_rule_its_users_out() {
             origins: BTreeMap::new(),
         };
         let said = summary.other_users(Language::English);
-        assert!(
-            matches!(&said[..], [only] if only.contains(expected)),
-            "{said:?}"
-        );
+        assert_matches!(&said[..], [only] if only.contains(expected), "{said:?}");
     }
 }

@@ -1,5 +1,7 @@
 //! Tests certification paths like those of qualified issuers, and the operator's revocation lists.
 
+use std::assert_matches;
+
 use super::*;
 
 const POLICY: &str = "certificatePolicies=critical,0.4.0.194112.1.2";
@@ -127,7 +129,7 @@ fn an_issuer_with_the_right_name_and_another_key_is_not_trusted() {
     for name in ["root", "issuer"] {
         let refused =
             verify_for_revocation(&forger, &court.trusted_certificates(name)).unwrap_err();
-        assert!(matches!(refused, SignatureRefusal::Untrusted(_)), "{name}");
+        assert_matches!(refused, SignatureRefusal::Untrusted(_), "{name}");
     }
     let mut trusted = court.trusted_certificates("root");
     let forged = forger.revocation_list(None);
@@ -152,7 +154,7 @@ fn a_signer_on_a_given_list_is_never_accepted() {
         let mut trusted = court.trusted_certificates(name);
         trusted.add_revocation_list(&lists.concat()).unwrap();
         let refused = verify(ORDER, Some(&signature), &trusted, hours_from_now(2)).unwrap_err();
-        assert!(matches!(refused, SignatureRefusal::Revoked(_)), "{refused}");
+        assert_matches!(refused, SignatureRefusal::Revoked(_), "{refused}");
     }
 }
 

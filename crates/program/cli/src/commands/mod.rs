@@ -254,6 +254,8 @@ pub fn run(arguments: &Arguments) -> Result<(), Failure> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_commands::review::ReviewVerb;
     use clap::CommandFactory;
 
@@ -286,6 +288,6 @@ mod tests {
         let line = entry.lines().find_map(|line| line.strip_prefix("Exec="));
         let words = line.expect("a command").split(' ');
         let arguments = Arguments::try_parse_from(words).expect("a valid command");
-        assert!(matches!(arguments.verb, Verb::Review(ReviewVerb::Look(_))));
+        assert_matches!(arguments.verb, Verb::Review(ReviewVerb::Look(_)));
     }
 }

@@ -273,6 +273,7 @@ async fn sign(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::rc::Rc;
 
     use super::*;
@@ -312,7 +313,7 @@ mod tests {
         let sign = async |_: Option<LoggedDecision>, _: LookAction| Ok::<(), Failure>(());
         tokio::select! {
             () = answer_calls(called, IDLE, read, sign) => panic!("the page has ended"),
-            signed = timeout(PATIENCE, signed) => assert!(matches!(signed, Ok(Ok(())))),
+            signed = timeout(PATIENCE, signed) => assert_matches!(signed, Ok(Ok(()))),
         }
     }
 

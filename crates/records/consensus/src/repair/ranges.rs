@@ -326,6 +326,8 @@ pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Opti
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_storage::{
         Access, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk,
     };
@@ -489,7 +491,7 @@ mod tests {
 
         let mut forged = answer.clone();
         forged.rows[0].1[0] ^= 1;
-        assert!(matches!(question.compare(&salvage.view, forged), Ok(None)));
+        assert_matches!(question.compare(&salvage.view, forged), Ok(None));
 
         let version = question.compare(&salvage.view, answer).expect("readable");
         let corrections = version.expect("proven").corrections;

@@ -1,5 +1,6 @@
 //! Simulation tests for groups whose nodes are far apart, using a vault's default timings.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -31,7 +32,7 @@ async fn start(seed: u64, round_trip_ms: u64) -> (Arc<Cluster>, Group) {
     cluster.phase.send_replace(Phase::Calm);
     let group = cluster.groups[0].clone();
     let begun = timeout(RECOVERY, clients::begin(&cluster, &group)).await;
-    assert!(matches!(begun, Ok(Some(_))), "the shard is set up");
+    assert_matches!(begun, Ok(Some(_)), "the shard is set up");
     (cluster, group)
 }
 
@@ -51,7 +52,7 @@ async fn write(cluster: &Arc<Cluster>, group: &Group, what: &str) {
     let name = "intake-0".parse().unwrap();
     let command = records::command("operator", what, CommandBody::EnrolIntake { name });
     let written = timeout(RECOVERY, clients::carry_out(cluster, group, &command)).await;
-    assert!(matches!(written, Ok(Some(_))), "{what} is committed");
+    assert_matches!(written, Ok(Some(_)), "{what} is committed");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! A simulated group without random faults, for tests that cause each event themselves.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,7 +35,7 @@ impl Scenario {
         cluster.phase.send_replace(Phase::Calm);
         let group = cluster.groups[0].clone();
         let begun = timeout(RECOVERY, clients::begin(&cluster, &group)).await;
-        assert!(matches!(begun, Ok(Some(_))), "the shard is set up");
+        assert_matches!(begun, Ok(Some(_)), "the shard is set up");
 
         // The followers learn what is committed, and their failure detectors connect.
         sleep(Duration::from_secs(1)).await;

@@ -2,6 +2,8 @@
 //! catching up, and the messages that a host refuses.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::assert_matches;
+
 use crate::support;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -46,10 +48,7 @@ async fn proposals_are_read_back_and_followers_name_the_leader() {
 
     assert_eq!((named.id, named.address), (NodeId(leader), expected));
     let refused = cluster.host(follower).read(GROUP).await.map(|_| ());
-    assert!(
-        matches!(refused, Err(ReadError::NotLeader { leader: Some(_) })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ReadError::NotLeader { leader: Some(_) }));
 
     until("followers", || {
         (cluster.local_rows(follower).len() == 20).then_some(())
@@ -64,7 +63,7 @@ async fn proposals_are_read_back_and_followers_name_the_leader() {
 
     let long = Bytes::from(vec![0; bailiwick_consensus::Host::COMMAND_BYTES + 1]);
     let refused = cluster.host(leader).propose(GROUP, long).await;
-    assert!(matches!(refused, Err(ProposeError::TooLarge { .. })));
+    assert_matches!(refused, Err(ProposeError::TooLarge { .. }));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -118,10 +117,7 @@ async fn leadership_is_handed_over_on_request() {
     assert!(cluster.host(to).is_leader(GROUP));
 
     let again = cluster.host(old).transfer_leader(GROUP, NodeId(to)).await;
-    assert!(
-        matches!(again, Err(AdministerError::NotLeader { .. })),
-        "{again:?}"
-    );
+    assert_matches!(again, Err(AdministerError::NotLeader { .. }));
 
     let nobody = cluster.host(to).transfer_leader(GROUP, NodeId(4)).await;
     assert_eq!(nobody, Err(AdministerError::UnknownNode(NodeId(4))));
@@ -493,12 +489,9 @@ async fn a_deposed_leader_serves_no_linearizable_reads() {
         .unwrap();
 
     let read = cluster.host(old).read(GROUP).await.map(|view| rows(&view));
-    assert!(
-        matches!(
-            read,
-            Err(ReadError::Unconfirmed | ReadError::NotLeader { .. })
-        ),
-        "{read:?}"
+    assert_matches!(
+        read,
+        Err(ReadError::Unconfirmed | ReadError::NotLeader { .. })
     );
 
     let lost = cluster
@@ -636,10 +629,7 @@ async fn a_node_of_another_region_refuses_the_group_and_its_log() {
         .store(false, Ordering::SeqCst);
 
     let again = cluster.host(follower).ensure_group(cluster.spec()).await;
-    assert!(
-        matches!(again, Err(HostError::Placement(GROUP))),
-        "{again:?}"
-    );
+    assert_matches!(again, Err(HostError::Placement(GROUP)));
 
     // The change takes effect at once, even on the append stream that is already open.
     cluster.propose(b"not for there").await;
@@ -702,10 +692,10 @@ async fn a_removed_group_leaves_nothing_and_the_rest_goes_on() {
     cluster.propose(b"one").await;
     let gone = leader % 3 + 1;
     cluster.host(gone).remove_group(GROUP).await.unwrap();
-    assert!(matches!(
+    assert_matches!(
         cluster.host(gone).read_local(GROUP),
         Err(ReadError::NoSuchGroup(_))
-    ));
+    );
     let outcome = cluster
         .host(leader)
         .propose(GROUP, Bytes::from_static(b"two"))
@@ -770,10 +760,7 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
     host.take_step(GROUP, seen.membership, add).await.unwrap();
     let stale = Step::SetVoters(vec![NodeId(leader)]);
     let refused = host.take_step(GROUP, seen.membership, stale).await;
-    assert!(
-        matches!(refused, Err(AdministerError::Refused(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(AdministerError::Refused(_)));
 
     let report = until("the learner to catch up", || {
         let report = host.group_report(GROUP)?;

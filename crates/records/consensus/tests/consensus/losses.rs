@@ -2,6 +2,7 @@
 //! command is away.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -483,10 +484,7 @@ async fn start_without_group(cluster: &mut Cluster, node: u64) {
 
 async fn assert_holder_waits(cluster: &Cluster) {
     let opened = cluster.host(HOLDER).ensure_group(cluster.spec()).await;
-    assert!(
-        matches!(opened, Err(HostError::LacksEntries(_))),
-        "{opened:?}"
-    );
+    assert_matches!(opened, Err(HostError::LacksEntries(_)));
 }
 
 async fn assert_holder_waits_until(cluster: &Cluster, has_called: impl Fn() -> bool) {
@@ -517,7 +515,7 @@ async fn open_all_with_rows(cluster: &Cluster, rows: &[Vec<u8>]) {
 async fn open_with_gap(cluster: &Cluster, node: u64) {
     within("the group to open", async {
         while let Err(error) = cluster.host(node).ensure_group(cluster.spec()).await {
-            assert!(matches!(error, HostError::LacksEntries(_)), "{error}");
+            assert_matches!(error, HostError::LacksEntries(_), "{error}");
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     })

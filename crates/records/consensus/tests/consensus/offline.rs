@@ -2,6 +2,7 @@
 //! afterwards.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::assert_matches;
 use std::path::PathBuf;
 
 use crate::support::{Cluster, GROUP, quick, until};
@@ -45,7 +46,7 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
         cluster
             .host(1)
             .save_snapshot(GroupId(7), cluster.host(1).read_local(GROUP).unwrap(), 1);
-    assert!(matches!(blank.await, Err(SaveError::NoSuchGroup(_))));
+    assert_matches!(blank.await, Err(SaveError::NoSuchGroup(_)));
 
     let (_folder, path) = saved(&cluster).await;
     cluster.propose(b"after the snapshot").await;
@@ -80,7 +81,7 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
 
         // A restore never overwrites existing data.
         let again = node.restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()));
-        assert!(matches!(again, Err(OfflineError::Exists(GROUP))));
+        assert_matches!(again, Err(OfflineError::Exists(GROUP)));
         node.close();
     }
 
@@ -127,10 +128,10 @@ async fn the_last_of_three_voters_takes_over_with_all_that_was_acknowledged() {
 
     let kind = cluster.kind;
     let stranger = OfflineNode::open(NodeId(4), cluster.data(4)).unwrap();
-    assert!(matches!(
+    assert_matches!(
         stranger.take_over(GROUP, &kind, None),
         Err(OfflineError::Missing(GROUP))
-    ));
+    );
 
     stranger.close();
     let node = OfflineNode::open(NodeId(3), cluster.data(3)).unwrap();

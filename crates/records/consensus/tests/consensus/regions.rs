@@ -3,6 +3,7 @@
 //! asks for the steps of a move.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
@@ -352,10 +353,7 @@ async fn a_forged_or_renamed_group_passes_no_record_abroad() {
     cluster.kind = home("US");
 
     let renamed = cluster.host(1).join_group(cluster.spec()).await;
-    assert!(
-        matches!(renamed, Err(HostError::Placement(_))),
-        "{renamed:?}"
-    );
+    assert_matches!(renamed, Err(HostError::Placement(_)));
     assert!(pulls_secret(&cluster, SPARE, 1).await, "a repair at home");
     assert_stays_at_home(&cluster, 1).await;
 

@@ -2,6 +2,7 @@
 //! with the same log, and data that an older release never compared.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
+use std::assert_matches;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
@@ -159,10 +160,7 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     .await;
 
     let refused = cluster.host(odd).read_local(GROUP);
-    assert!(
-        matches!(refused, Err(ReadError::Differs { .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ReadError::Differs { .. }));
     assert!(
         cluster.host(odd).inspect(GROUP).is_ok(),
         "it can be looked into"
@@ -187,10 +185,10 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
         .host(odd)
         .propose(GROUP, Bytes::from_static(b"no"))
         .await;
-    assert!(matches!(
+    assert_matches!(
         proposed,
         Err(ProposeError::NotLeader { .. } | ProposeError::Differs { .. })
-    ));
+    );
 }
 
 /// The replica that differed may have written the backup up to there.
@@ -246,10 +244,7 @@ async fn two_that_differ_name_each_other_until_the_third_decides() {
         .await;
 
         let refused = cluster.host(id).read_local(GROUP);
-        assert!(
-            matches!(refused, Err(ReadError::Differs { .. })),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(ReadError::Differs { .. }));
     }
 
     restart(&mut cluster, 3).await;
@@ -361,10 +356,7 @@ async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
 
     let leader = cluster.leader().await;
     let refused = cluster.host(leader).rebuild_replica(GROUP).await;
-    assert!(
-        matches!(refused, Err(AdministerError::Refused(_))),
-        "it serves"
-    );
+    assert_matches!(refused, Err(AdministerError::Refused(_)), "it serves");
 
     rebuild(&cluster, odd).await;
     assert_eq!(agreement(&cluster, odd), Agreement::Agrees);

@@ -2,6 +2,7 @@
 //! outcome. An error would end the process, and would do so again at every restart, because the
 //! command stays in the Raft log. Every state that is reached must also survive a backup.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::Signature;
@@ -331,7 +332,7 @@ fn partitions() -> Vec<World> {
         extensions: list.unwrap(),
     };
     let outcome = further.by("vault-1", body);
-    assert!(matches!(outcome, Outcome::PartFrozen { .. }), "{outcome:?}");
+    assert_matches!(outcome, Outcome::PartFrozen { .. });
     trio.groups.into()
 }
 

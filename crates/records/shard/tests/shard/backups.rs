@@ -1,6 +1,7 @@
 //! Checks that a shard's state can be backed up and restored. Every generated history ends with
 //! [`check_backup`], which uses the vault's own verification.
 
+use std::assert_matches;
 use std::sync::LazyLock;
 
 use bailiwick_consensus::{GroupKind, Replay};
@@ -138,8 +139,5 @@ fn a_log_that_waits_for_a_new_origin_is_saved_only_with_all_its_old_leaves() {
     let (last, _) = world.store.last(LEAVES).unwrap().unwrap();
     world.store.delete(LEAVES, &last).unwrap();
     let refused = save(&world.store, &header).err();
-    assert!(
-        matches!(refused, Some(VerifyError::Rows { .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Some(VerifyError::Rows { .. }));
 }

@@ -1,5 +1,7 @@
 //! Tests the command that stores several blocks in one Raft entry.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::SealedBlock;
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::partition::partition_of;
@@ -116,17 +118,15 @@ fn a_rejected_block_changes_nothing_and_does_not_fail_its_neighbours() {
     sent[3].ranks = vec![3; 3 * Rank::BYTES + 1].into();
 
     let mixed = results(&mut world, CommandBody::AppendBlocks(sent));
-    assert!(
-        matches!(
-            mixed[..],
-            [
-                Err(Rejection::Block(BlockRejection::Signature)),
-                Ok(_),
-                Err(Rejection::Block(BlockRejection::Root)),
-                Err(Rejection::Block(BlockRejection::Malformed { .. })),
-                Ok(_),
-            ]
-        ),
+    assert_matches!(
+        mixed[..],
+        [
+            Err(Rejection::Block(BlockRejection::Signature)),
+            Ok(_),
+            Err(Rejection::Block(BlockRejection::Root)),
+            Err(Rejection::Block(BlockRejection::Malformed { .. })),
+            Ok(_),
+        ],
         "{mixed:?}"
     );
     assert_eq!(world.store, expected.store);

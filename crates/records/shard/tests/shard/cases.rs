@@ -1,6 +1,7 @@
 //! Tests how a request's state follows from its order: the approvers' copies and assessments,
 //! people's statements, the rights panel and the timers.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -351,10 +352,7 @@ fn a_distrusted_clearance_can_be_stated_by_another_person() {
 
     for (by, believed) in [("intake-3", false), ("panel-1", true)] {
         let outcome = cleared(&mut world, by);
-        assert!(
-            matches!(outcome, Outcome::StateChanged { .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::StateChanged { .. });
         assert_eq!(world.view(id).state, State::Triage, "the members look");
 
         let (says, state) = if believed {
@@ -589,10 +587,7 @@ fn colleagues_and_police_validate_no_emergency() {
     }
 
     let outcome = world.vouch(id, "intake-2", by("judge"));
-    assert!(
-        matches!(outcome, Outcome::StateChanged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::StateChanged { .. });
 }
 
 /// The approvers' policies may require a judge although another authority validated first. Both
@@ -612,10 +607,7 @@ fn several_authorities_can_validate_one_order() {
     world.adopt();
     for validation in [first.clone(), second] {
         let outcome = world.vouch(id, "intake-2", validation);
-        assert!(
-            matches!(outcome, Outcome::StateChanged { .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::StateChanged { .. });
     }
 
     illegal(world.vouch(id, "intake-3", first), State::Triage);
@@ -767,7 +759,7 @@ fn a_call_is_judged_before_a_correction_is_asked_for() {
 
     let view = world.view(id);
     assert!(!asks(&world), "{:?}", view.awaited);
-    assert!(matches!(view.awaited[0], Awaited::Assessment(..)));
+    assert_matches!(view.awaited[0], Awaited::Assessment(..));
 
     // The approvers do not accept the call-back.
     world.wait(1);

@@ -1,5 +1,6 @@
 //! Tests the changes that need two people: those of the policy and of the register of authorities.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::leaf::LeafKind;
@@ -75,10 +76,7 @@ fn refused(outcome: Outcome) -> ChangeRejection {
 /// takes effect.
 pub fn change(world: &mut World, change: &Change) -> Timestamp {
     let proposed = propose(world, "operator-1", change);
-    assert!(
-        matches!(proposed, Outcome::ChangeProposed { .. }),
-        "{proposed:?}"
-    );
+    assert_matches!(proposed, Outcome::ChangeProposed { .. });
     match confirm(world, "operator-2", change) {
         Outcome::ChangeConfirmed { takes_effect_at } => takes_effect_at,
         other => panic!("{other:?}"),
@@ -175,8 +173,9 @@ fn an_enrolment_needs_a_call_back_and_a_suspension_is_immediate() {
         "operator-1",
         &Change::Authority(unheard.clone()),
     ));
-    assert!(
-        matches!(nobody_rang, ChangeRejection::CallBack { .. }),
+    assert_matches!(
+        nobody_rang,
+        ChangeRejection::CallBack { .. },
         "{nobody_rang}"
     );
 
@@ -254,7 +253,7 @@ fn a_key_speaks_for_one_authority_and_a_change_names_what_it_replaces() {
     settle(&mut world);
     let twin = enrolment(&world, &entry("tribunal-lyon", "martin"));
     let shared = refused(propose(&mut world, "operator-1", &twin));
-    assert!(matches!(shared, ChangeRejection::Entry { .. }), "{shared}");
+    assert_matches!(shared, ChangeRejection::Entry { .. }, "{shared}");
     let Change::Authority(mut stale) = enrolment(&world, &entry("tribunal-paris", "lea")) else {
         panic!("an authority");
     };

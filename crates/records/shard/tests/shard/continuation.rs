@@ -2,6 +2,8 @@
 //! all commands until a quorum of both committees has signed a continuation, and then works again
 //! under a new origin.
 
+use std::assert_matches;
+
 use bailiwick_envelope::continuation::{Continuation, LogBefore, TreeHead};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_shard::rejection::ContinuationRejection;
@@ -317,7 +319,7 @@ fn requests_in_a_new_log_protect_their_records() {
     request.not_after = world.now.plus(DAY * 10);
 
     let logged = world.submit(&request);
-    assert!(matches!(logged, Outcome::RequestLogged { .. }));
+    assert_matches!(logged, Outcome::RequestLogged { .. });
     world.now = START.plus(DAY * 366);
     assert_eq!((sweep(&mut world), kept(&world, 1)), (0, 6));
 }
@@ -334,10 +336,7 @@ fn requests_of_an_ended_log_keep_no_keys() {
 
         let parted = trio.parted(&request, &[0, 1]);
         let logged = trio.submit(&parted);
-        assert!(
-            matches!(logged, Outcome::RequestLogged { .. }),
-            "{logged:?}"
-        );
+        assert_matches!(logged, Outcome::RequestLogged { .. });
 
         let holds_at_the_end = |mut home: World| {
             home.now = erase_by;

@@ -1,5 +1,6 @@
 //! Tests how many store operations a record and a command cost.
 
+use std::assert_matches;
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
@@ -188,10 +189,7 @@ fn erasure_reads_one_row_per_kept_record() {
     let subject = subject(1);
     let erase = CommandBody::EraseSubject { shard, subject };
     let (cost, outcome) = cost_of(&mut world, "intake-1", erase);
-    assert!(
-        matches!(outcome, Outcome::SubjectErased { owed: 4096, .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::SubjectErased { owed: 4096, .. });
     assert!(cost < 5000, "{cost} reads and writes");
 }
 
@@ -221,7 +219,7 @@ fn highest_command_cost(world: &mut World, salt: u8) -> usize {
     let statement = world.statement(id, Role::Workflow, 1);
     let approval = Approval::sign(statement, &reviewer(Role::Workflow, slot(1)));
     let (decide, outcome) = cost_of(world, "anna", decide(approval));
-    assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+    assert_matches!(outcome, Outcome::Decided { .. });
 
     let (pass, _) = cost_of(world, "vault-1", CommandBody::PassTime);
     submit.max(assess).max(decide).max(pass)

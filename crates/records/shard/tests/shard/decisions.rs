@@ -1,5 +1,7 @@
 //! Tests reviewers' decisions, and how they add up to the committees' quorums.
 
+use std::assert_matches;
+
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
@@ -48,7 +50,7 @@ fn both_roles_must_reach_their_threshold() {
     assert_eq!(late, DecisionRejection::NotInReview { state }.into());
 
     let late = world.decide(id, Role::LegalReview, 1, Decision::Approve);
-    assert!(matches!(late, Outcome::Decided { .. }));
+    assert_matches!(late, Outcome::Decided { .. });
     let role = Role::LegalReview;
     let waiting = query::awaiting_release(&world.store, role, slot(1), world.now, 9).unwrap();
     assert_eq!(waiting, [id]);
@@ -273,10 +275,10 @@ fn decision_by_a_key_that_is_no_reviewer_is_refused() {
 
     let refused = rejected(world.by("somebody", decide(forged)));
     assert_eq!(refused, DecisionRejection::Signature.into());
-    assert!(matches!(
+    assert_matches!(
         world.by("somebody", decide(honest)),
         Outcome::Decided { .. }
-    ));
+    );
 }
 
 #[test]

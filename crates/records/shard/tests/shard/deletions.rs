@@ -1,6 +1,7 @@
 //! Tests the deletion of accounts: that it reveals no hold, that its records go when nothing keeps
 //! them and never come back, and that it needs a signature and stays within a budget.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::authorisation::Authorisation;
@@ -168,10 +169,7 @@ fn erased_records_stay_out_and_a_new_account_gets_in() {
             subject: subject(1),
         };
         let outcome = world.by("intake-1", body);
-        assert!(
-            matches!(outcome, Outcome::SubjectErased { erased: 4096, .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::SubjectErased { erased: 4096, .. });
     };
 
     for erase in [by_backend as fn(&mut World), by_clerk] {
@@ -285,10 +283,7 @@ fn deletions_of_accounts_with_records_have_a_daily_budget() {
             subject: last,
         },
     );
-    assert!(
-        matches!(by_clerk, Outcome::SubjectErased { .. }),
-        "{by_clerk:?}"
-    );
+    assert_matches!(by_clerk, Outcome::SubjectErased { .. });
 
     world.now = world.now.plus(DAY);
     assert!(is_accepted(&mut world, last));
@@ -361,10 +356,7 @@ fn a_leader_cannot_erase_or_end_a_number_on_its_own_word() {
             proof(ORIGIN, &about_another, &key),
         ] {
             let outcome = world.by(by, body.clone().with_proof(wrong));
-            assert!(
-                matches!(outcome, Outcome::Rejected(Rejection::Signer(_))),
-                "{outcome:?}"
-            );
+            assert_matches!(outcome, Outcome::Rejected(Rejection::Signer(_)));
             assert!(world.store == start.store, "{body:?} changed the store");
         }
 

@@ -1,6 +1,7 @@
 //! Tests the requests and holds that select no records. Until an order is cleared, nothing that an
 //! authority can be told depends on whether its targets have records.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::IdentityKey;
@@ -511,7 +512,7 @@ fn a_denial_that_is_stopped_halfway_has_disclosed_nothing() {
     assert_eq!(state, State::Withdrawn);
     assert_eq!(world.view(id).releases, []);
     let outcome = world.release(id, Role::Workflow, 2);
-    assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+    assert_matches!(outcome, Outcome::Rejected(_));
 }
 
 #[test]
@@ -573,7 +574,7 @@ fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
 
     trust(&mut world, grants);
     let first = world.decide(id, workflow, 1, Decision::Approve);
-    assert!(matches!(first, Outcome::Decided { .. }), "{first:?}");
+    assert_matches!(first, Outcome::Decided { .. });
 
     let twice = DecisionRejection::SamePerson {
         by: name("anna"),
@@ -650,7 +651,7 @@ fn nothing_is_released_for_an_unreviewed_denial() {
     world.approve(id);
     for (role, slot) in members() {
         let outcome = world.release(id, role, slot.number());
-        assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::Rejected(_));
         let asked = query::awaiting_release(&world.store, role, slot, world.now, 9);
         assert_eq!(asked.unwrap(), []);
     }

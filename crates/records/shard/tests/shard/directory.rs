@@ -1,5 +1,7 @@
 //! Tests the directory: its nodes, its groups and their placement.
 
+use std::assert_matches;
+
 use bailiwick_shard::CommandVersion;
 use bailiwick_shard::directory::{
     ChangeJurisdiction, CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body,
@@ -410,7 +412,7 @@ fn a_lost_node_is_replaced_and_stays_for_want_of_another() {
         ..by_hand
     };
     let refused = directory.rejected(Body::ConfigureAutopilot(impossible));
-    assert!(matches!(refused, DirectoryRejection::Autopilot { .. }));
+    assert_matches!(refused, DirectoryRejection::Autopilot { .. });
 }
 
 #[test]
@@ -427,10 +429,7 @@ fn a_jurisdiction_leaves_a_region_step_by_step() {
         ..change(&directory, "FR", &["us"])
     };
     let rejection = directory.rejected(Body::ChangeJurisdiction(stale));
-    assert!(matches!(
-        rejection,
-        DirectoryRejection::Version { found: 2, .. }
-    ));
+    assert_matches!(rejection, DirectoryRejection::Version { found: 2, .. });
 
     directory.done(Body::ChangeJurisdiction(change(&directory, "FR", &["us"])));
     assert_eq!(directory.voters(1), [2]);

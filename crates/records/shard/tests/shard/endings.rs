@@ -1,5 +1,6 @@
 //! Tests who can end an order or revoke that, and what it does to the order's requests.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
@@ -152,7 +153,7 @@ fn a_stranger_a_forger_or_an_old_revocation_is_rejected() {
         world.end_order(ORDER, "intake-2", Stated::Notified),
         world.say(id, "intake-2", Stated::Reinstated),
     ] {
-        assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::Rejected(_));
     }
     assert!(statements(&world, id).is_empty());
 }

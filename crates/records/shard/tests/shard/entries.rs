@@ -1,6 +1,7 @@
 //! Tests who may enter requests and holds. An intake service enters them for itself or for a person
 //! whom it has authenticated, and neither of the two may then decide on them.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::Decision;
@@ -85,7 +86,7 @@ fn neither_who_entered_a_request_nor_the_service_decides_on_it() {
 
     // As a control, an uninvolved reviewer can decide.
     let decided = world.decide(id, Role::Workflow, 2, Decision::Approve);
-    assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
+    assert_matches!(decided, Outcome::Decided { .. });
 }
 
 #[test]
@@ -171,7 +172,7 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
         origin: HoldOrigin::Moderation("case 4711".to_owned()),
     };
     let placed = world.by("intake-1", CommandBody::Enter(entry));
-    assert!(matches!(placed, Outcome::HoldChanged { .. }), "{placed:?}");
+    assert_matches!(placed, Outcome::HoldChanged { .. });
 
     let own = holds::decide(
         &mut world,
@@ -190,7 +191,7 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
         until,
         (Role::Workflow, 2),
     );
-    assert!(matches!(other, Outcome::HoldChanged { .. }), "{other:?}");
+    assert_matches!(other, Outcome::HoldChanged { .. });
 }
 
 /// A case with two suspects has two orders. Correcting one leaves the other and its decisions
@@ -215,10 +216,7 @@ fn a_correction_takes_the_place_of_what_asks_about_the_same_subject() {
     let entry = CommandBody::Enter(Entry::Correction(Box::new(correction)));
     assert_eq!(entry.version(), Feature::Corrections.version());
     let outcome = world.by("intake-1", entry);
-    assert!(
-        matches!(outcome, Outcome::RequestLogged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::RequestLogged { .. });
     assert_eq!(world.view(corrected).state, RequestState::Recalled);
     assert_eq!(world.view(other).state, RequestState::InReview);
 }
@@ -338,10 +336,7 @@ fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
 
     apply_and_erase(&world.history[..stored]);
     let before = files_with(&scans[1]);
-    assert!(
-        matches!(&before[..], [file] if file.ends_with(".rows")),
-        "{before:?}"
-    );
+    assert_matches!(&before[..], [file] if file.ends_with(".rows"), "{before:?}");
 
     apply_and_erase(&[]);
     assert_eq!(files_with(&scans[1]), before);

@@ -1,6 +1,8 @@
 //! Tests the erasure of a key period. No approver destroys keys early, on another's behalf, or
 //! while they are still needed. Once the keys are gone, all of the period's data is deleted.
 
+use std::assert_matches;
+
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::change::PreservationPhase as Phase;
 use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
@@ -43,7 +45,7 @@ pub fn settle(world: &mut World) -> usize {
             return steps;
         };
         let outcome = world.by("vault-1", body);
-        assert!(matches!(outcome, Outcome::Swept { .. }), "{outcome:?}");
+        assert_matches!(outcome, Outcome::Swept { .. });
         assert!(steps < 100, "the leader proposes for ever");
     }
     unreachable!("a leader that has nothing to do returns")
@@ -533,7 +535,7 @@ fn a_late_request_gets_what_capsules_open() {
     let key = identity(Role::Workflow, slot(1));
     let said = intent(due.0, due.1, Role::Workflow, 1, &key);
     let needed = refused(early.by("member", said));
-    assert!(matches!(needed, ErasureRejection::Held(_)), "{needed:?}");
+    assert_matches!(needed, ErasureRejection::Held(_));
 
     for number in 1..=3 {
         erase(&mut world, due, Role::Workflow, number);
@@ -775,10 +777,7 @@ fn no_period_waits_for_an_earlier_ones_last_step() {
         let dropped = query::dropped_periods(&home.store).unwrap();
         assert_eq!(dropped, kids[..gone]);
         let next = query::next_erasure(&home.store, home.now).unwrap();
-        assert!(
-            matches!(&next, Some(CommandBody::EndPeriod { kid: next }) if next == kid),
-            "{next:?}"
-        );
+        assert_matches!(&next, Some(CommandBody::EndPeriod { kid: next }) if next == kid);
         home.by("vault-1", next.unwrap());
     }
 
@@ -816,7 +815,7 @@ fn ended_certificates_make_room_among_partitions() {
 
     settle(&mut home);
     let called = home.by("operator", call);
-    assert!(matches!(called, Outcome::Drafted { .. }), "{called:?}");
+    assert_matches!(called, Outcome::Drafted { .. });
 }
 
 /// Runs the same scenarios with `LivePeriods` adopted, where a period's holders are tracked as

@@ -1,6 +1,8 @@
 //! Tests that a shard keeps the extensions of requests and of lists of signers, and that its leader
 //! can neither strip nor change them.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::extensions::{
     ExtendedRoster, ExtensionTag, Extensions, RequestExtensions, RequestProperties,
@@ -78,10 +80,7 @@ fn a_request_is_entered_only_with_its_own_extensions() {
     refused(&mut world, "intake-1", changed);
 
     let outcome = world.by("intake-1", entering(&world, &request, list.clone()));
-    assert!(
-        matches!(outcome, Outcome::RequestLogged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::RequestLogged { .. });
     let kept = query::request_extensions(&world.store, request.id()).unwrap();
     assert_eq!(kept, Some(list));
 }

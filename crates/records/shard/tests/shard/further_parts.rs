@@ -1,6 +1,7 @@
 //! Tests that the report counts only the disclosure of an order's further part, whenever intake's
 //! note arrives.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -222,7 +223,7 @@ fn a_note_changes_nothing_that_an_earlier_quarter_or_release_has_counted() {
     let mut world = shard(version_before(Feature::OrdersCountedOnce));
     let early = entered(&mut world, "before the upgrade");
     let refused = send_note(&mut world, "intake-1", early, &IntakeNote::FurtherPart);
-    assert!(matches!(refused, Outcome::Rejected(_)), "{refused:?}");
+    assert_matches!(refused, Outcome::Rejected(_));
     world.adopt();
     note(&mut world, early);
     answered(&mut world, early);
@@ -253,7 +254,7 @@ fn only_intake_can_note_a_further_part() {
             "desk",
             CommandBody::NoteRequest(id, IntakeNote::FurtherPart),
         );
-        assert!(matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::Rejected(_));
     }
     assert_eq!(report(&world), before);
 }

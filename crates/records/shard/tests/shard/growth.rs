@@ -1,5 +1,6 @@
 //! Tests a jurisdiction that gets more partitions.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::block::SealedRecord;
@@ -91,10 +92,7 @@ impl Groups {
         {
             let certificate = Box::new(view.certificate);
             let outcome = group.by("vault-1", CommandBody::InstallCertificate { certificate });
-            assert!(
-                matches!(outcome, Outcome::CertificateValid { .. }),
-                "{outcome:?}"
-            );
+            assert_matches!(outcome, Outcome::CertificateValid { .. });
         }
     }
 
@@ -378,10 +376,7 @@ impl Model {
                     }
 
                     let outcome = deletions::delete(group, number);
-                    assert!(
-                        matches!(outcome, Outcome::AccountDeleted { .. }),
-                        "{outcome:?}"
-                    );
+                    assert_matches!(outcome, Outcome::AccountDeleted { .. });
                 }
 
                 self.deleted.insert(number, now);

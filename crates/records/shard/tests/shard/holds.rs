@@ -1,5 +1,7 @@
 //! Tests holds: who may ask for one, who must agree to it, and how it ends.
 
+use std::assert_matches;
+
 use bailiwick_envelope::change::PreservationPhase as Phase;
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, HoldOrder, HoldStatement};
 use bailiwick_envelope::preservation::HoldOrigin;
@@ -286,16 +288,10 @@ fn a_forged_hold_order_is_refused() {
 
     let forged = signed("somebody", &world);
     let forged = refused(ask(&mut world, &order, forged));
-    assert!(
-        matches!(forged, HoldRejection::Authority { .. }),
-        "{forged}"
-    );
+    assert_matches!(forged, HoldRejection::Authority { .. }, "{forged}");
 
     let claimed = refused(place(&mut world, &order));
-    assert!(
-        matches!(claimed, HoldRejection::Authority { .. }),
-        "{claimed}"
-    );
+    assert_matches!(claimed, HoldRejection::Authority { .. }, "{claimed}");
 
     let true_one = signed("martin", &world);
     let taken = ask(&mut world, &order, true_one.clone());
@@ -315,7 +311,7 @@ fn a_forged_hold_order_is_refused() {
 
     let unsigned = HoldOrigin::Authority(ticket);
     let early = refused(ask(&mut world, &order, unsigned.clone()));
-    assert!(matches!(early, HoldRejection::Authority { .. }), "{early}");
+    assert_matches!(early, HoldRejection::Authority { .. }, "{early}");
 
     world.adopt();
     let taken = ask(&mut world, &order, unsigned);

@@ -1,6 +1,8 @@
 //! Tests that a further partition believes no vault about an unfreeze, the retention or the end of
 //! a hold. The lying vault here chooses every message, but has no person's key.
 
+use std::assert_matches;
+
 use bailiwick_envelope::authorisation::Authorisation;
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::hold::{HoldAction, HoldOrder};
@@ -227,10 +229,7 @@ fn survivors(further: &mut World) -> usize {
         "intake-1",
         body.with_proof(Some(Proof::Signature(signature))),
     );
-    assert!(
-        matches!(outcome, Outcome::SubjectErased { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::SubjectErased { .. });
     kept(further, subject_in(1))
 }
 

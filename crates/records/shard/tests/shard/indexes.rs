@@ -1,6 +1,7 @@
 //! Tests the record index of an ended key period. It must account for every selection that the
 //! shard fixes, regardless of what happens to the records later.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::index::{BucketEntry, IndexedSubject, PeriodIndex, ShownRecord};
@@ -274,10 +275,7 @@ fn an_index_explains_what_a_retraction_has_deleted_before_its_late_undoing() {
     request.scope[0].from = Minute(0);
     request.cap = 100_000;
     let outcome = world.submit(&request);
-    assert!(
-        matches!(outcome, Outcome::RequestLogged { count: 6390, .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::RequestLogged { count: 6390, .. });
 
     let size = query::log_size(&world.store).unwrap();
     for index in indexes(&world) {
@@ -331,10 +329,7 @@ fn an_erasure_that_overfills_its_row_is_applied_and_hides_its_bucket() {
     // The policy keeps records for at least 30 days.
     world.now = START.plus(DAY * 30 + DAY / 8);
     let outcome = world.by("intake-1", CommandBody::EraseSubject { shard, subject });
-    assert!(
-        matches!(outcome, Outcome::SubjectErased { erased: 6, .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::SubjectErased { erased: 6, .. });
 
     let row = world.store.get(ERASED_ADDRESSES, &key).unwrap().unwrap();
     assert_eq!(row.len(), 16, "no entries and no erasures");

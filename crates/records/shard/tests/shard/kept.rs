@@ -1,6 +1,7 @@
 //! Tests retention in a partitioned jurisdiction. A partition deletes records only with a recent
 //! permission from the home group, and never those that it was told to keep.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::hold::HoldAction;
@@ -119,31 +120,25 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
     keep(&mut world, stands);
 
     let held = world.by("intake-1", erase(subject_in(1)));
-    assert!(
-        matches!(
-            held,
-            Outcome::SubjectErased {
-                erased: 0,
-                held: 6,
-                ..
-            }
-        ),
-        "{held:?}"
+    assert_matches!(
+        held,
+        Outcome::SubjectErased {
+            erased: 0,
+            held: 6,
+            ..
+        }
     );
 
     world.now = world.now.plus(DAY * 3);
     allow(&mut world, 10, 365);
     let gone = world.by("intake-1", erase(subject_in(1)));
-    assert!(
-        matches!(
-            gone,
-            Outcome::SubjectErased {
-                erased: 6,
-                held: 0,
-                ..
-            }
-        ),
-        "{gone:?}"
+    assert_matches!(
+        gone,
+        Outcome::SubjectErased {
+            erased: 6,
+            held: 0,
+            ..
+        }
     );
 
     let last = query::log_size(&world.store).unwrap() - 1;

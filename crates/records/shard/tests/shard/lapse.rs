@@ -12,6 +12,7 @@ mod approver;
 mod disk;
 mod people;
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -384,10 +385,7 @@ impl Lapse {
             "intake-1",
             CommandBody::Enter(Entry::Order(Box::new(order))),
         );
-        assert!(
-            matches!(logged, Outcome::RequestLogged { .. }),
-            "{logged:?}"
-        );
+        assert_matches!(logged, Outcome::RequestLogged { .. });
 
         if (day * self.requests + number) % ANSWERED_EVERY == 1 {
             self.answer(day, id);
@@ -414,10 +412,7 @@ impl Lapse {
             let decision = HoldDecision::sign(statement, role, at, &person.key);
             let by = person.name.to_string();
             let changed = self.world.by(&by, CommandBody::DecideHold { decision });
-            assert!(
-                matches!(changed, Outcome::HoldChanged { .. }),
-                "{changed:?}"
-            );
+            assert_matches!(changed, Outcome::HoldChanged { .. });
         }
     }
 

@@ -2,6 +2,8 @@
 //! rejection with a clear message. State that would take thousands of commands to build is written
 //! directly to the store.
 
+use std::assert_matches;
+
 use bailiwick_shard::rejection::{ChangeRejection, HoldRejection, RequestRejection};
 use bailiwick_shard::{AuthorityRow, CommandBody, Feature, Outcome, Rejection};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
@@ -54,10 +56,7 @@ fn a_jurisdiction_has_at_most_20_000_open_requests() {
 
     let last = world.request(1, 1);
     let outcome = world.submit(&last);
-    assert!(
-        matches!(outcome, Outcome::RequestLogged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::RequestLogged { .. });
 
     have_open(&mut world, LIMIT);
     let one_more = world.request(1, 2);
@@ -115,10 +114,7 @@ fn a_jurisdiction_has_at_most_10_000_open_holds() {
 
     let last = order(&world, 1, 1);
     let outcome = place(&mut world, &last);
-    assert!(
-        matches!(outcome, Outcome::HoldChanged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::HoldChanged { .. });
 
     let one_more = order(&world, 1, 2);
     let refused = HoldRejection::TooMany { limit: LIMIT };

@@ -1,6 +1,7 @@
 //! Tests lookups of a subject's activity. They are logged, have a daily limit, and reveal only
 //! days.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::leaf::LeafContent;
@@ -30,7 +31,7 @@ fn the_log_says_who_looked_and_for_which_case() {
         assert_eq!(last, LeafContent::Lookup { by, case });
     }
     let long = look_up(&mut world, "intake-1", &"x".repeat(2000));
-    assert!(matches!(long, Outcome::Rejected(Rejection::Text { .. })));
+    assert_matches!(long, Outcome::Rejected(Rejection::Text { .. }));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests that a shard remembers the times for which it may have lost writes.
 
+use std::assert_matches;
+
 use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::signers::Right;
@@ -45,7 +47,7 @@ fn a_loss_lasts_until_the_next_accepted_command() {
 
     let reason = String::new();
     let outcome = world.by("operator", CommandBody::Freeze { reason });
-    assert!(matches!(outcome, Outcome::Rejected(_)));
+    assert_matches!(outcome, Outcome::Rejected(_));
     assert_eq!(losses(&world), [Loss::new(START, None)]);
 
     let first = Loss::new(START, Some(resume(&mut world)));
@@ -264,7 +266,7 @@ fn a_declared_loss_needs_an_operators_signature_and_is_logged() {
     assert_eq!(unsigned, SignerRejection::Unsigned { signer }.into());
 
     let by_intake = signed::send(&mut world, "intake-1", body);
-    assert!(matches!(by_intake, Outcome::Rejected(_)));
+    assert_matches!(by_intake, Outcome::Rejected(_));
     let future = CommandBody::DeclareLoss(Some(Timestamp(u64::MAX)));
     let outcome = signed::send(&mut world, "olga", future);
     assert_eq!(outcome, Outcome::Rejected(Rejection::Malformed));

@@ -1,6 +1,7 @@
 //! Tests the notifications around a request. No single person can answer for the enforcing
 //! authority, and the subject is not informed while the order forbids it.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::RefusalCode;
@@ -63,10 +64,7 @@ fn assessed(world: &mut World, id: RequestId, notice: NoticeTerms, stating: u8) 
             assert_eq!(body.version() == Feature::NoticeTerms.version(), is_stated);
 
             let outcome = world.by("member", body);
-            assert!(
-                matches!(outcome, Outcome::StateChanged { .. }),
-                "{outcome:?}"
-            );
+            assert_matches!(outcome, Outcome::StateChanged { .. });
         }
     }
 }
@@ -570,17 +568,14 @@ fn a_window_from_receipt_holds_back_the_release_alone() {
     // approved.
     let third = bailiwick_envelope::approval::Decision::Approve;
     let outcome = world.decide(id, Role::Workflow, 3, third);
-    assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+    assert_matches!(outcome, Outcome::Decided { .. });
 
     let mut passed = world.clone();
     let mut objected = world.clone();
 
     let cleared = |world: &mut World, by: &str| {
         let outcome = world.vouch(id, by, Stated::EnforcingCleared);
-        assert!(
-            matches!(outcome, Outcome::StateChanged { .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::StateChanged { .. });
         world.view(id).state
     };
 
@@ -634,10 +629,7 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
     let mut held = world.clone();
     let cleared = || Stated::EnforcingCleared;
     let outcome = world.vouch(id, "intake-2", cleared());
-    assert!(
-        matches!(outcome, Outcome::StateChanged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::StateChanged { .. });
 
     world.adopt();
 
@@ -655,10 +647,7 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
     for mut world in [world, held] {
         world.stated(id, "intake-2", Stated::Notified);
         let outcome = world.vouch(id, "intake-3", cleared());
-        assert!(
-            matches!(outcome, Outcome::StateChanged { .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::StateChanged { .. });
 
         world.assess_all(id, Says::Review);
         assert_eq!(world.view(id).state, State::InReview);
@@ -752,7 +741,7 @@ fn a_request_keeps_waiting_after_a_distrusted_notification() {
     // The same person cannot prolong the wait by repeating the notification.
     world.wait(600);
     let again = world.say(id, "panel-1", Stated::Notified);
-    assert!(matches!(again, Outcome::Rejected(_)), "{again:?}");
+    assert_matches!(again, Outcome::Rejected(_));
 
     for (over, awaited) in [
         (first, Awaited::EnforcingAuthority(second)),

@@ -1,6 +1,8 @@
 //! Tests that a number's history follows the times of its events and not their order of arrival,
 //! and that the reply to an ending reveals nothing.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Ending, EndingKind, EndingReceipt};
 use bailiwick_envelope::numbers::{EndingOutcome, NumberEnd, NumberTag};
@@ -80,7 +82,7 @@ pub fn store_for(world: &mut World, subject_number: u8, number: Option<u8>, at: 
         ranks: vec![event_time(at).rank],
     };
     let outcome = world.by("edge-1", body);
-    assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
+    assert_matches!(outcome, Outcome::BlockStored(_));
 }
 
 pub fn report_all(world: &mut World, endings: Vec<Ending>) -> Vec<EndingReceipt> {
@@ -110,10 +112,7 @@ pub fn delete(world: &mut World, at: Timestamp, covers_stored: bool) {
         covers_stored,
     };
     let outcome = world.by("edge-1", body);
-    assert!(
-        matches!(outcome, Outcome::AccountDeleted { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::AccountDeleted { .. });
 }
 
 /// The kinds of event, in the order in which they take effect at the same instant.

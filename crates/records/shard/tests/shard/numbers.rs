@@ -1,6 +1,8 @@
 //! Tests the rule that a phone number stays in force until the next one: which numbers requests
 //! select, which ones holds keep, and which time spans recipients are told.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::hold::HoldAction;
@@ -55,7 +57,7 @@ pub fn confirm(world: &mut World, numbers: &[(u8, u32)]) {
     };
 
     let outcome = world.by("edge-1", body);
-    assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
+    assert_matches!(outcome, Outcome::BlockStored(_));
 }
 
 /// Ends subject 1's number in each of these minutes.
@@ -95,10 +97,7 @@ pub fn enter_scope(world: &World, scope: Vec<ScopeLine>) -> (DisclosureRequest, 
         ..world.request(1, 1)
     };
     let outcome = world.submit(&request);
-    assert!(
-        matches!(outcome, Outcome::RequestLogged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::RequestLogged { .. });
 
     let page = query::evidence(&world.store, request.id(), 0, 100)
         .unwrap()
@@ -205,7 +204,7 @@ fn a_window_selects_the_numbers_that_were_in_force_and_no_others() {
     let mut addresses = world.request(1, 1);
     addresses.scope[0].categories = vec![Category::Ip];
     let outcome = world.submit(&addresses);
-    assert!(matches!(outcome, Outcome::RequestLogged { count: 0, .. }));
+    assert_matches!(outcome, Outcome::RequestLogged { count: 0, .. });
 }
 
 #[test]
@@ -337,7 +336,7 @@ fn an_ended_number_is_in_force_until_its_end() {
         shard: world.shard,
         endings: vec![(subject(1), ago(10))],
     };
-    assert!(matches!(world.by("edge-9", body), Outcome::Rejected(_)));
+    assert_matches!(world.by("edge-9", body), Outcome::Rejected(_));
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Tests phone numbers that stay while they are in use: their lasting key periods, their deletion
 //! after their end, and the reviewers who may decide on them.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::certificate::{Period, kid};
 use bailiwick_envelope::ending::EndingKind;
@@ -311,7 +313,7 @@ fn lasting_keys_are_destroyed_once_their_last_number_is_gone() {
     confirm(&mut world, &[(1, 300)]);
     assert!(!is_closed(&mut world, 200));
     let early = world.by("vault-1", CommandBody::ClosePeriod { kid });
-    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+    assert_matches!(early, Outcome::Rejected(_));
 
     end(&mut world, &[ago(0)]);
     assert!(is_closed(&mut world, 201));
@@ -350,7 +352,7 @@ fn with_partitions_a_lasting_period_ends_only_if_each_of_them_is_empty() {
     assert!(!confirms(&mut in_use, 93));
 
     let early = in_use.by("vault-1", CommandBody::EndPeriod { kid });
-    assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+    assert_matches!(early, Outcome::Rejected(_));
 
     home.now = empty.now;
     settle(&mut home);
@@ -522,7 +524,7 @@ fn a_later_reviewer_decides_on_ordinary_periods_a_day_after_the_certificate() {
         let statement = world.statement(request.id(), Role::Workflow, 1);
         let outcome = world.by("newcomer", decide(Approval::sign(statement, &newcomer)));
         if may_decide {
-            assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+            assert_matches!(outcome, Outcome::Decided { .. });
         } else {
             let role = Role::Workflow;
             let slot = slot(1);

@@ -1,6 +1,7 @@
 //! Tests passkeys for decisions about holds and for changes of the register. A person with both a
 //! key file and a passkey still counts once.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::IdentityKey;
@@ -116,10 +117,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
         let mut wrong = agreed.clone();
         wrong.signature = signature;
         let outcome = by_passkey(&mut world, wrong);
-        assert!(
-            matches!(outcome, Outcome::Rejected(_)),
-            "{fault}: {outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::Rejected(_), "{fault}: {outcome:?}");
     }
 
     assert_eq!(
@@ -217,10 +215,7 @@ fn a_passkey_changes_the_register_only_with_a_second_person() {
     let change = enrolment(&world, &entry("tribunal-lyon", "officer-roux"));
     let proposal = consent(&world, &change, ChangeStep::Propose);
     let proposed = world.by("intake-1", proposal.clone());
-    assert!(
-        matches!(proposed, Outcome::ChangeProposed { .. }),
-        "{proposed:?}"
-    );
+    assert_matches!(proposed, Outcome::ChangeProposed { .. });
     assert_eq!(
         world.by("intake-2", proposal),
         rejected(SignerRejection::Used)
@@ -236,10 +231,7 @@ fn a_passkey_changes_the_register_only_with_a_second_person() {
     crate::changes::propose(&mut world, "operator-1", &other);
     let confirmation = consent(&world, &other, ChangeStep::Confirm);
     let confirmed = world.by("intake-1", confirmation);
-    assert!(
-        matches!(confirmed, Outcome::ChangeConfirmed { .. }),
-        "{confirmed:?}"
-    );
+    assert_matches!(confirmed, Outcome::ChangeConfirmed { .. });
 
     // A passkey that the trust files no longer list changes nothing, although it is still enrolled.
     trust(&mut world, BTreeSet::from([grant(Right::Panel, MEMBER)]));

@@ -1,6 +1,7 @@
 //! Helpers for tests of cases: orders with tickets and encrypted copies, approvers' assessments,
 //! and people's statements. A vault never decrypts a copy, so a few bytes stand in for each.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, DecisionSignature};
@@ -298,10 +299,7 @@ impl World {
         for role in Role::ALL {
             for number in 1..=2 {
                 let outcome = self.release(id, role, number);
-                assert!(
-                    matches!(outcome, Outcome::ReleaseLogged { .. }),
-                    "{outcome:?}"
-                );
+                assert_matches!(outcome, Outcome::ReleaseLogged { .. });
             }
         }
     }

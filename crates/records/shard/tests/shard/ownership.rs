@@ -1,5 +1,7 @@
 //! Tests that the check of a data folder learns the shard or jurisdiction that a command names.
 
+use std::assert_matches;
+
 use bailiwick_envelope::retraction::RetractedCount;
 use bailiwick_shard::ownership::{CommandOwner, owner_of_command};
 use bailiwick_shard::{CommandBody, HomeProof, RetractionStep, SignedHold};
@@ -22,7 +24,7 @@ fn a_command_has_the_same_owner_with_and_without_its_signature() {
 
     for body in [erasure, unconfirmed::over_budget(&world)] {
         let with_signature = signed::signed(&world, "olga", body.clone());
-        assert!(matches!(with_signature, CommandBody::Signed { .. }));
+        assert_matches!(with_signature, CommandBody::Signed { .. });
         assert_eq!(owner(&mut world, body), CommandOwner::Shard(shard));
         assert_eq!(
             owner(&mut world, with_signature),

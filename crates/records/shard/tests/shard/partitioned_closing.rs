@@ -1,6 +1,8 @@
 //! Tests which holds and requests a home group names when it closes a key period. It cannot see the
 //! records of other partitions, so it goes by the windows alone.
 
+use std::assert_matches;
+
 use bailiwick_envelope::closing::HeldInPeriod;
 use bailiwick_envelope::hold::HoldAction;
 use bailiwick_shard::{CommandBody, Outcome};
@@ -48,10 +50,7 @@ fn a_closing_names_the_holds_and_requests_that_may_have_records_elsewhere() {
         request.not_after = erase_by.plus(DAY / 2);
         let parted = trio.parted(&request, &[1]);
         let logged = trio.submit(&parted);
-        assert!(
-            matches!(logged, Outcome::RequestLogged { .. }),
-            "{logged:?}"
-        );
+        assert_matches!(logged, Outcome::RequestLogged { .. });
 
         // The second hold's window starts after the first period's end.
         let home = &mut trio.groups[0];

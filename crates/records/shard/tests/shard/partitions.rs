@@ -2,6 +2,8 @@
 //! the home group, how a request's parts become its selection, and which forged parts the home
 //! group rejects.
 
+use std::assert_matches;
+
 use bailiwick_envelope::evidence::ProvenLeaf;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::partition::{PartitionRoot, partition_of};
@@ -338,10 +340,7 @@ fn a_subject_of_an_empty_part_is_no_user() {
 
     let id = request.id();
     let logged = trio.submit(&parted);
-    assert!(
-        matches!(logged, Outcome::RequestLogged { .. }),
-        "{logged:?}"
-    );
+    assert_matches!(logged, Outcome::RequestLogged { .. });
 
     let home = trio.home();
     home.approve(id);
@@ -367,7 +366,7 @@ fn a_certificate_is_taken_over_whole_or_not() {
         let certificate = Box::new(certificate.clone());
         first.by("vault-1", CommandBody::InstallCertificate { certificate })
     };
-    assert!(matches!(install(&good), Outcome::CertificateValid { .. }));
+    assert_matches!(install(&good), Outcome::CertificateValid { .. });
 
     let mut unsigned = good.clone();
     unsigned.signatures.pop();
@@ -447,7 +446,7 @@ fn a_request_over_all_partitions_runs_its_course() {
     for role in Role::ALL {
         for number in 1..=2 {
             let outcome = home.release(id, role, number);
-            assert!(matches!(outcome, Outcome::ReleaseLogged { .. }));
+            assert_matches!(outcome, Outcome::ReleaseLogged { .. });
         }
     }
 

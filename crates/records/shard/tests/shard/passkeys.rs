@@ -5,6 +5,8 @@
 #[path = "../../../../core/envelope/tests/passkeys/signer.rs"]
 pub mod signer;
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::{Approval, Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::offer::KeyOffer;
@@ -86,7 +88,7 @@ fn a_passkey_decides_for_its_slot() {
     assert_eq!(world.by(PERSON, unread), refused);
 
     let first = world.by(PERSON, decide(approval.clone()));
-    assert!(matches!(first, Outcome::Decided { .. }), "{first:?}");
+    assert_matches!(first, Outcome::Decided { .. });
     assert_eq!(world.by(PERSON, decide(approval)), first, "a retry");
 
     // A passkey's signature differs each time, so signing again counts as a second decision and not
@@ -120,7 +122,7 @@ fn a_newer_passkey_counts_once_the_shard_has_adopted_it() {
     assert_eq!(early, Outcome::Rejected(Rejection::Malformed));
     world.adopt();
     let outcome = world.by(PERSON, body);
-    assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+    assert_matches!(outcome, Outcome::Decided { .. });
 }
 
 #[test]
@@ -212,10 +214,7 @@ fn an_approval_that_is_taken_back_counts_no_more() {
 
     let taken = look(&mut world, back.clone());
     let state = RequestState::InReview;
-    assert!(
-        matches!(taken, Outcome::StateChanged { state: now, .. } if now == state),
-        "{taken:?}"
-    );
+    assert_matches!(taken, Outcome::StateChanged { state: now, .. } if now == state);
 
     let view = world.view(id);
     assert_eq!((view.decisions.len(), view.releases.len()), (3, 0));
@@ -343,7 +342,7 @@ fn a_refusal_is_taken_back_by_the_passkey_itself() {
     statement.decision = Decision::Approve;
 
     let outcome = world.by(PERSON, decide(signer::decide(&statement)));
-    assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+    assert_matches!(outcome, Outcome::Decided { .. });
 }
 
 #[test]

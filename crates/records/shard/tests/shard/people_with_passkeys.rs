@@ -1,6 +1,8 @@
 //! Tests passkeys for the rights panel's decisions and for statements by an intake service's staff.
 //! Replicas reject an assertion with any wrong field, and earlier builds are never sent one.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition as Says;
 use bailiwick_envelope::panel::PanelDecision;
@@ -89,7 +91,7 @@ fn the_panel_decides_with_a_passkey() {
     assert_eq!(world.by(MEMBER.0, unread), rejected(Rejection::Malformed));
 
     let first = world.by(MEMBER.0, body.clone());
-    assert!(matches!(first, Outcome::StateChanged { .. }), "{first:?}");
+    assert_matches!(first, Outcome::StateChanged { .. });
     assert_eq!(world.by(MEMBER.0, body), first, "a retry");
 
     // The key file belongs to the same person, so it cannot make a second decision.
@@ -178,10 +180,7 @@ fn both_keys_of_a_person_are_for_one_seat() {
 
     let decision = decided(&world, id, Decision::Approve);
     let outcome = world.by(MEMBER.0, CommandBody::decide_panel(decision));
-    assert!(
-        matches!(outcome, Outcome::StateChanged { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::StateChanged { .. });
 }
 
 #[test]
@@ -210,7 +209,7 @@ fn a_clerk_states_something_through_the_intake_service() {
     }
 
     let first = world.by(CLERK, body);
-    assert!(matches!(first, Outcome::StateChanged { .. }), "{first:?}");
+    assert_matches!(first, Outcome::StateChanged { .. });
     let leaves = query::log_size(&world.store).unwrap();
 
     // The same statement with a different signature counts as a repeat.

@@ -1,6 +1,7 @@
 //! Tests the review queue: its order by urgency, its list of reviewers who still have to decide,
 //! and the rows that a page reads with many open requests.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -204,10 +205,7 @@ fn a_page_of_ten_thousand_open_requests_reads_one_row_of_each() {
             .plus(Duration::from_secs(u64::from(OPEN - number) + 60));
 
         let outcome = world.submit(&request);
-        assert!(
-            matches!(outcome, Outcome::RequestLogged { count: 3, .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::RequestLogged { count: 3, .. });
     }
 
     // The shard has room for more requests than that, and the total counts all of them.

@@ -1,6 +1,8 @@
 //! Tests moving the directory to new nodes. Node ids are never reused, jurisdictions keep their
 //! rules, and groups stay in their allowed regions.
 
+use std::assert_matches;
+
 use bailiwick_shard::directory::{
     CreateJurisdiction, DirectoryCommand, DirectoryCommandBody as Body, DirectoryRejection,
     RelocateError, apply, description, relocate,
@@ -86,21 +88,19 @@ fn a_used_number_and_a_missing_region_are_refused_and_change_nothing() {
     let mut store = started();
     let before = store.clone();
     let used = relocate(&mut store, vec![node(4, "us"), node(5, "eu")], &[]);
-    assert!(matches!(
+    assert_matches!(
         used,
         Err(RelocateError::Nodes(DirectoryRejection::NodeId(NodeId(4))))
-    ));
+    );
 
     let nodes = vec![node(5, "eu"), node(6, "eu"), node(7, "eu")];
     let missing = relocate(&mut store, nodes, &[]);
-    assert!(matches!(
-        missing,
-        Err(RelocateError::Placement { jurisdiction, .. }) if jurisdiction.as_str() == "US"
-    ));
+    assert_matches!(missing,
+        Err(RelocateError::Placement { jurisdiction, .. }) if jurisdiction.as_str() == "US");
     assert_eq!(store, before);
 
     let blank = relocate(&mut MemoryStore::default(), vec![node(1, "eu")], &[]);
-    assert!(matches!(blank, Err(RelocateError::Blank)));
+    assert_matches!(blank, Err(RelocateError::Blank));
 }
 
 #[test]

@@ -2,6 +2,8 @@
 //! deterministic and idempotent and must never fail, and a snapshot plus the later commands must
 //! equal a full replay.
 
+use std::assert_matches;
+
 use bailiwick_envelope::acknowledgement::Verdict;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_shard::{CommandBody, CommandVersion, Feature, Outcome, Rejection, query};
@@ -284,10 +286,7 @@ fn a_reused_key_is_refused_and_a_rejected_command_may_be_tried_again() {
     assert_eq!(world.apply(command.clone()), frozen);
 
     world.by("operator", CommandBody::Unfreeze);
-    assert!(matches!(
-        world.apply(command.clone()),
-        Outcome::SessionOpened { .. }
-    ));
+    assert_matches!(world.apply(command.clone()), Outcome::SessionOpened { .. });
 
     let mut other: bailiwick_shard::Command = bailiwick_types::codec::decode(&command).unwrap();
     other.body = CommandBody::Unfreeze;

@@ -1,6 +1,8 @@
 //! Tests requests: how their records are selected, and how they are released, recalled and
 //! delivered.
 
+use std::assert_matches;
+
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::refusal::SignedRefusal;
@@ -61,10 +63,10 @@ fn the_selection_is_exactly_the_scope_and_is_frozen() {
     // Submitting the same request again returns its fixed selection. Only a new request finds the
     // new records.
     let request = world.view(id).request;
-    assert!(matches!(
+    assert_matches!(
         world.submit(&request),
         Outcome::RequestLogged { count: 80, .. }
-    ));
+    );
 
     let mut phones = world.request(1, 2);
     phones.scope[0].categories = vec![Category::Phone];
@@ -215,7 +217,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
     assert_eq!(rejected(world.submit(&request)), over.into());
     let stranger = rejected(world.by("operator", world.entering(good.clone())));
     assert_eq!(stranger.code().as_str(), "request-not-intake");
-    assert!(matches!(world.submit(&good), Outcome::RequestLogged { .. }));
+    assert_matches!(world.submit(&good), Outcome::RequestLogged { .. });
 }
 
 #[test]
@@ -312,13 +314,13 @@ fn a_request_goes_from_review_to_delivered() {
     let stranger = rejected(world.by("other", delivery(80)));
     assert_eq!(stranger.code().as_str(), "request-not-recipient");
     let delivered = world.by("desk", delivery(80));
-    assert!(matches!(
+    assert_matches!(
         delivered,
         Outcome::StateChanged {
             state: RequestState::Delivered,
             ..
         }
-    ));
+    );
     assert_eq!(
         last_leaf(&world),
         LeafContent::Delivery {
@@ -653,10 +655,10 @@ fn a_window_takes_whole_minutes_up_to_its_end() {
     world.append(&mut session, records);
     let mut request = world.request(1, 1);
     (request.scope[0].from, request.scope[0].to) = (Minute(minute - 5), Minute(minute - 2));
-    assert!(matches!(
+    assert_matches!(
         world.submit(&request),
         Outcome::RequestLogged { count: 3, .. }
-    ));
+    );
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests the key certificates that a quorum makes with the reserves of absent approvers.
 
+use std::assert_matches;
+
 use bailiwick_envelope::certificate::{
     CertificateError, KeyCertificate, Member, MemberSignature, Period,
 };
@@ -190,16 +192,13 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
     let install = || CommandBody::InstallCertificate {
         certificate: Box::new(certificate.clone()),
     };
-    assert!(matches!(
-        further.by("vault-1", install()),
-        Outcome::Rejected(_)
-    ));
+    assert_matches!(further.by("vault-1", install()), Outcome::Rejected(_));
 
     further.adopt();
-    assert!(matches!(
+    assert_matches!(
         further.by("vault-1", install()),
         Outcome::CertificateValid { .. }
-    ));
+    );
 
     world.sign(&certificate.body, Role::Workflow, slot(3));
     assert_eq!(
@@ -243,10 +242,10 @@ fn a_reserved_key_counts_only_for_its_jurisdiction_periods_and_slot() {
     let mut world = with_reserves();
     let mut longer = plan(START);
     longer.periods[1].erase_by = longer.periods[1].erase_by.plus(DAY);
-    assert!(matches!(
+    assert_matches!(
         call(&mut world, longer, &[workflow(3)]),
         Outcome::Rejected(_)
-    ));
+    );
 
     // All other members lie, and sign a changed body with the absent member's signature beside it.
     let genuine = certify(&mut world, &[workflow(3)], None).unwrap();
@@ -285,10 +284,10 @@ fn a_reserved_key_counts_only_for_its_jurisdiction_periods_and_slot() {
     let periods = thin.body.periods.clone();
     thin.signatures[1].signature =
         ReservedKeys::sign(jurisdiction(), Role::Workflow, periods, member, &key).signature;
-    assert!(matches!(
+    assert_matches!(
         thin.check_signed_by_its_members(),
         Err(CertificateError::Signature { .. })
-    ));
+    );
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests that neither one operator nor a leader changes where a group may be stored.
 
+use std::assert_matches;
+
 use bailiwick_envelope::residency::Residency;
 use bailiwick_shard::rejection::SignerRejection;
 use bailiwick_shard::{CommandBody, Outcome, Rejection, ResidencyRow, ResidencyStep, query};
@@ -60,10 +62,10 @@ fn a_new_region_fewer_replicas_and_retirement_take_two_operators_and_a_day() {
         let mut world = at_home();
         refused(&mut world, "vault-1", adopting(new.clone()));
         refused(&mut world, "olga", restricting(new.clone()));
-        assert!(matches!(
+        assert_matches!(
             refused(&mut world, "olga", consent(&new)),
             Rejection::Signer(SignerRejection::Unsigned { .. })
-        ));
+        );
 
         for signer in ["olga", "olga", "panel-1"] {
             send(&mut world, signer, consent(&new));

@@ -1,6 +1,7 @@
 //! Tests retention. In any order of events, due records are deleted and held ones stay. The
 //! remaining records of a block must still have valid inclusion proofs.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -390,10 +391,7 @@ fn what_is_held_or_asked_for_is_never_swept() {
     let mut request = world.request(1, 1);
     request.scope[0].from = Minute(0);
     request.not_after = world.now.plus(DAY * 10);
-    assert!(matches!(
-        world.submit(&request),
-        Outcome::RequestLogged { .. }
-    ));
+    assert_matches!(world.submit(&request), Outcome::RequestLogged { .. });
 
     world.now = START.plus(DAY * 366);
     assert_eq!(sweep(&mut world), 4, "only the third subject's");
@@ -422,17 +420,14 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
         subject: subject(subject_number),
     };
     let answer = world.by("intake-1", erase(1));
-    assert!(
-        matches!(
-            answer,
-            Outcome::SubjectErased {
-                erased: 0,
-                owed: 6,
-                held: 0,
-                ..
-            }
-        ),
-        "{answer:?}"
+    assert_matches!(
+        answer,
+        Outcome::SubjectErased {
+            erased: 0,
+            owed: 6,
+            held: 0,
+            ..
+        }
     );
 
     world.now = START.plus(DAY * 31);
@@ -442,16 +437,13 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
 
     let held = world.by("intake-1", erase(2));
-    assert!(
-        matches!(
-            held,
-            Outcome::SubjectErased {
-                erased: 0,
-                held: 6,
-                ..
-            }
-        ),
-        "{held:?}"
+    assert_matches!(
+        held,
+        Outcome::SubjectErased {
+            erased: 0,
+            held: 6,
+            ..
+        }
     );
 
     let Outcome::SubjectErased {

@@ -1,6 +1,8 @@
 //! Tests that reviewers can retract wrong records, what that hides and deletes, and what it never
 //! does.
 
+use std::assert_matches;
+
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::ending::{Ending, EndingKind};
 use bailiwick_envelope::hold::{HoldAction, HoldDecision, SignedHoldDecision};
@@ -579,7 +581,7 @@ fn an_open_request_keeps_retracted_records() {
     let mut request = world.request(1, 1);
     (request.scope, request.not_after) = (window(45, 35), START.plus(DAY * 10));
     let outcome = world.submit(&request);
-    assert!(matches!(outcome, Outcome::RequestLogged { count: 1, .. }));
+    assert_matches!(outcome, Outcome::RequestLogged { count: 1, .. });
     retract(&mut world, START);
     assert_eq!(delete_after(&mut world, 8), 0);
     assert_eq!(delete_after(&mut world, 4), 1);

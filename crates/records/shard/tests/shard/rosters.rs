@@ -1,6 +1,8 @@
 //! Tests changes to a certificate's roster of approvers: who may make one, when it takes effect,
 //! and to which requests it applies.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::Approval;
 use bailiwick_envelope::certificate::Member;
 use bailiwick_envelope::erasure::{EraseIntent, ErasureAttestation, ErasureStep};
@@ -151,10 +153,10 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
 
     // A request that was logged earlier keeps the roster that its decisions name.
     let decided = decide_as(&mut world, early, "fay", &before);
-    assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
+    assert_matches!(decided, Outcome::Decided { .. });
 
     let decided = decide_as(&mut world, late, "gus", &reviewer_now);
-    assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
+    assert_matches!(decided, Outcome::Decided { .. });
 
     world.approve(late);
     let refused = ReleaseRejection::Signature { role, slot: at };
@@ -162,10 +164,7 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
     assert_eq!(by_departed, Outcome::Rejected(refused.into()));
 
     let released = release_as(&mut world, late, &identity_now);
-    assert!(
-        matches!(released, Outcome::ReleaseLogged { .. }),
-        "{released:?}"
-    );
+    assert_matches!(released, Outcome::ReleaseLogged { .. });
 
     let mut replica = MemoryStore::default();
     run(&mut replica, &world.history);
@@ -183,10 +182,7 @@ fn a_vacant_slot_opens_nothing() {
     let mut vacant = update(&world);
     vacant.successor = None;
     let changed = world.by("operator", signed(&vacant, &ENOUGH));
-    assert!(
-        matches!(changed, Outcome::RosterChanged { .. }),
-        "{changed:?}"
-    );
+    assert_matches!(changed, Outcome::RosterChanged { .. });
 
     let due = first_period(&world);
     world.now = due.1;
@@ -206,10 +202,7 @@ fn everybody_who_sat_in_a_slot_attests_for_itself() {
     let mut world = World::governed();
     let update = update(&world);
     let changed = world.by("operator", signed(&update, &ENOUGH));
-    assert!(
-        matches!(changed, Outcome::RosterChanged { .. }),
-        "{changed:?}"
-    );
+    assert_matches!(changed, Outcome::RosterChanged { .. });
 
     let (kid, erase_by) = {
         let (periods, _) = query::erasures(&world.store, 0).unwrap();
@@ -218,7 +211,7 @@ fn everybody_who_sat_in_a_slot_attests_for_itself() {
     world.now = erase_by;
 
     let closed = world.by("vault-1", CommandBody::ClosePeriod { kid });
-    assert!(matches!(closed, Outcome::Swept { .. }), "{closed:?}");
+    assert_matches!(closed, Outcome::Swept { .. });
 
     let role = LEFT.0;
     let at = slot(LEFT.1);

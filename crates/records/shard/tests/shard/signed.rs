@@ -1,6 +1,7 @@
 //! Tests what a lying leader can make honest replicas do. The leader chooses every field of a
 //! command, including its caller, but it has no key that the approvers' trust files list.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::authorisation::Authorisation;
@@ -322,10 +323,7 @@ fn one_operators_key_changes_no_policy_and_deletes_nothing() {
     assert_eq!(other_step, Why::Invalid.into());
 
     let outcome = world.by("panel-1", consent("panel-1", ChangeStep::Confirm));
-    assert!(
-        matches!(outcome, Outcome::ChangeConfirmed { .. }),
-        "{outcome:?}"
-    );
+    assert_matches!(outcome, Outcome::ChangeConfirmed { .. });
 
     freeze(&mut world);
     for by in ["olga", "omar"] {
@@ -633,7 +631,7 @@ fn a_leader_cannot_certify_committees_of_its_own() {
 
     // Without `CommitteeSuccession` this succeeds, and the leader's reviewers then decide on holds.
     let (outcome, own) = take_slots(&mut home.clone(), &seats, |_| {});
-    assert!(matches!(outcome, Outcome::CertificateValid { .. }));
+    assert_matches!(outcome, Outcome::CertificateValid { .. });
 
     let short = |role, kept| {
         Rejection::from(Why::Succession {
@@ -657,7 +655,7 @@ fn a_leader_cannot_certify_committees_of_its_own() {
 
     // Replacing one approver of each committee still works.
     let (outcome, _) = take_slots(&mut home.clone(), &seats[2..4], World::adopt);
-    assert!(matches!(outcome, Outcome::CertificateValid { .. }));
+    assert_matches!(outcome, Outcome::CertificateValid { .. });
 }
 
 #[test]
@@ -802,10 +800,7 @@ fn worthless_statements_block_no_others() {
 
     for _ in 0..16 {
         let outcome = call(&mut world, "intake-3");
-        assert!(
-            matches!(outcome, Outcome::StateChanged { .. }),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::StateChanged { .. });
     }
 
     assert_eq!(call(&mut world, "intake-3"), full(16));
@@ -827,7 +822,7 @@ pub fn with_successor() -> (World, World, CommandBody) {
     update.successor.as_mut().unwrap().identity = IdentityKey::of(&successor_key());
     let body = crate::rosters::signed(&update, &crate::rosters::ENOUGH);
     let outcome = home.by("operator", body);
-    assert!(matches!(outcome, Outcome::RosterChanged { .. }));
+    assert_matches!(outcome, Outcome::RosterChanged { .. });
 
     home.now = home.now.plus(DAY);
     further.now = home.now;
@@ -852,13 +847,13 @@ fn a_further_partition_accepts_a_certificate_that_keeps_a_successor() {
     let (mut home, mut further, copy) = with_successor();
     let taken = [(Role::Workflow, slot(2)), (Role::Workflow, slot(3))];
     let (outcome, certificate) = take_slots(&mut home, &taken, |_| {});
-    assert!(matches!(outcome, Outcome::CertificateValid { .. }));
+    assert_matches!(outcome, Outcome::CertificateValid { .. });
     let certificate = Box::new(certificate);
     let install = CommandBody::InstallCertificate { certificate };
     refused(&mut further, "vault-1", install.clone());
     assert_eq!(further.by("vault-1", copy), Outcome::Accepted);
     let outcome = further.by("vault-1", install);
-    assert!(matches!(outcome, Outcome::CertificateValid { .. }));
+    assert_matches!(outcome, Outcome::CertificateValid { .. });
 }
 
 #[test]

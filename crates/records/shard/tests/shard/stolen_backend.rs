@@ -1,6 +1,8 @@
 //! Searches for a way in which a stolen backend certificate removes more real phone numbers than
 //! the daily budgets allow, or removes a held one.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Ending, EndingKind};
 use bailiwick_envelope::hold::HoldAction;
@@ -62,7 +64,7 @@ pub fn store_numbers(world: &mut World, accounts: &[SubjectPseudonym], minute: M
             numbers: vec![NumberTag([1, 0, high, low]); accounts.len()],
         };
         let outcome = world.by("edge-1", body);
-        assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::BlockStored(_));
         session.advance(&block);
     }
 }
@@ -113,10 +115,7 @@ fn report(world: &mut World, accounts: &[SubjectPseudonym], minute: Minute, kind
                 .collect(),
         };
         let outcome = world.by("edge-1", body);
-        assert!(
-            matches!(outcome, Outcome::EndingsRecorded(_)),
-            "{outcome:?}"
-        );
+        assert_matches!(outcome, Outcome::EndingsRecorded(_));
     }
 }
 
@@ -128,7 +127,7 @@ fn end_by_minute(world: &mut World, accounts: &[SubjectPseudonym], minute: Minut
             endings: accounts.iter().map(|subject| (*subject, minute)).collect(),
         };
         let outcome = world.by("edge-1", body);
-        assert!(matches!(outcome, Outcome::NumbersEnded(_)), "{outcome:?}");
+        assert_matches!(outcome, Outcome::NumbersEnded(_));
     }
 }
 

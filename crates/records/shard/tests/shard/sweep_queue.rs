@@ -1,6 +1,7 @@
 //! Tests that a sweep from a period's queue deletes the same records as one that reads the whole
 //! period, and that it reads little else.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -231,7 +232,7 @@ fn hold_first_subject(world: &mut World, salt: u8) -> Timestamp {
     hold.scope[0].from = Minute(0);
     place(world, &hold);
     let agreed = agree(world, hold.id(), HoldAction::Place, hold.expires_at);
-    assert!(matches!(agreed, Outcome::HoldChanged { .. }), "{agreed:?}");
+    assert_matches!(agreed, Outcome::HoldChanged { .. });
     hold.expires_at
 }
 

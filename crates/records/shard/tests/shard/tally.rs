@@ -2,6 +2,7 @@
 //! pseudonym appears. The quarters here begin before `AnonymousTotals` is adopted, and
 //! [`crate::totals`] tests the later behaviour.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -206,7 +207,7 @@ fn notice_can_be_settled_for_every_disclosure() {
     assert_eq!(since(&world, known), settled);
 
     let again = world.say(id, "intake-3", Stated::NoticeSettled);
-    assert!(matches!(again, Outcome::Rejected(_)), "{again:?}");
+    assert_matches!(again, Outcome::Rejected(_));
     let request = id;
     let count = 1;
     world.by("desk", CommandBody::RecordDelivery { request, count });
@@ -301,10 +302,7 @@ fn assess_overdue(world: &mut World, id: RequestId, says: Says, window_s: u32) {
             let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
             let turn = world.turn(id);
             let outcome = world.by("member", CommandBody::Assess { assessment, turn });
-            assert!(
-                matches!(outcome, Outcome::StateChanged { .. }),
-                "{outcome:?}"
-            );
+            assert_matches!(outcome, Outcome::StateChanged { .. });
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Tests what changes when two operators declare a backend or an edge stolen, and what stays.
 
+use std::assert_matches;
+
 use bailiwick_envelope::ending::{Ending, EndingKind};
 use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
@@ -86,8 +88,8 @@ fn two_operators_take_back_the_endings_since_a_theft() {
         assert_eq!(selected(&world, 6, 5), [20], "{stolen:?}");
         assert_eq!(selected(&world, 1, 0), [0; 0], "the earlier ending stays");
 
-        assert!(matches!(end(&mut world, 12), Outcome::Rejected(_)));
-        assert!(matches!(delete(&mut world, 0), Outcome::Rejected(_)));
+        assert_matches!(end(&mut world, 12), Outcome::Rejected(_));
+        assert_matches!(delete(&mut world, 0), Outcome::Rejected(_));
         let header = world.header("edge-1", 7);
         let opened = world.by("edge-1", CommandBody::OpenSession { header });
         assert_eq!(
@@ -114,7 +116,7 @@ fn a_thiefs_pending_deletions_are_taken_back() {
             // These are more deletions than the shard remembers for one subject.
             for days in (0..15).rev() {
                 let outcome = delete(&mut world, days);
-                assert!(matches!(outcome, Outcome::AccountDeleted { .. }));
+                assert_matches!(outcome, Outcome::AccountDeleted { .. });
             }
 
             let mut undeclared = world.clone();
@@ -146,7 +148,7 @@ fn a_number_that_a_thief_may_have_replaced_has_no_stated_end() {
         (Sender::Edge, "edge-2"),
         START,
     );
-    assert!(matches!(spans(&world, 21, 15)[..], [(_, NumberEnd::At(_))]));
+    assert_matches!(spans(&world, 21, 15)[..], [(_, NumberEnd::At(_))]);
     declare(&mut world, &["olga", "omar"], STOLEN[0], START);
     assert_eq!(
         spans(&world, 21, 15),

@@ -2,6 +2,8 @@
 //! synthetic blocks. The shard never decrypts a record, so arbitrary bytes stand in for
 //! ciphertexts.
 
+use std::assert_matches;
+
 use bailiwick_envelope::acknowledgement::{SessionAcknowledgement, Verdict};
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};
 use bailiwick_envelope::block::{BatchManifest, BlockPlace, SealedBlock, SealedRecord, block_root};
@@ -204,7 +206,7 @@ impl World {
         let certificate = Box::new(home.newest_certificate().certificate);
         let body = CommandBody::InstallCertificate { certificate };
         let outcome = world.by("vault-1", body);
-        assert!(matches!(outcome, Outcome::CertificateValid { .. }));
+        assert_matches!(outcome, Outcome::CertificateValid { .. });
         world
     }
 
@@ -570,7 +572,7 @@ impl World {
         for role in Role::ALL {
             for number in 1..=2 {
                 let outcome = self.decide(id, role, number, Decision::Approve);
-                assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+                assert_matches!(outcome, Outcome::Decided { .. });
             }
         }
     }

@@ -1,6 +1,8 @@
 //! Tests blocks of records: which records are stored, which are duplicates, and which blocks are
 //! rejected.
 
+use std::assert_matches;
+
 use bailiwick_envelope::block::{SealedBlock, SealedRecord};
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::header::SessionHeader;
@@ -255,14 +257,11 @@ fn gap_or_backdate_rejected() {
     let mut highest = session.clone();
     highest.next = u16::MAX;
     let block = highest.block(world.now, good.records.clone());
-    assert!(matches!(
+    assert_matches!(
         refused(&mut world, &block),
         BlockRejection::OutOfOrder { .. }
-    ));
-    assert!(matches!(
-        world.by("edge-1", append(&good)),
-        Outcome::BlockStored(_)
-    ));
+    );
+    assert_matches!(world.by("edge-1", append(&good)), Outcome::BlockStored(_));
 }
 
 #[test]
@@ -318,10 +317,7 @@ fn a_block_after_the_grace_is_refused_and_one_within_it_is_not() {
     let records = world.records_of(1, 1);
     let edge_time = expires_at;
     let block = session.block(edge_time, records);
-    assert!(matches!(
-        world.by("edge-1", append(&block)),
-        Outcome::BlockStored(_)
-    ));
+    assert_matches!(world.by("edge-1", append(&block)), Outcome::BlockStored(_));
 
     session.advance(&block);
     world.wait(1);

@@ -1,5 +1,7 @@
 //! Tests that damage in any file is an error and never a wrong row, and that it can be repaired.
 
+use std::assert_matches;
+
 use bailiwick_storage::wal::{LogEnd, set_aside_files};
 use bailiwick_storage::{
     Access, Corrections, FileList, Layout, RecordStore, RecordStoreOptions, Scrub, SimulatedDisk,
@@ -95,7 +97,7 @@ fn a_store_that_was_cut_off_is_damaged() {
         let file = disk.shared().open(PATH).expect("a file");
         file.set_length(length).expect("cut off");
         let fault = RecordStore::try_open(&disk.shared(), PATH, &UNCACHED).expect_err("too short");
-        assert!(matches!(fault, StoreFault::Damaged(_)), "{length}: {fault}");
+        assert_matches!(fault, StoreFault::Damaged(_), "{length}: {fault}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! Tests the record store against `MemoryStore` as a model, under power cuts, and with snapshots.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::sync::Arc;
@@ -663,8 +664,9 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
     for length in (0..whole.len()).chain([whole.len() + 1]) {
         let file = disk.open("snapshot").expect("file");
         file.set_length(length as u64).expect("cut");
-        assert!(
-            matches!(load(), Err(SnapshotError::Damaged { .. })),
+        assert_matches!(
+            load(),
+            Err(SnapshotError::Damaged { .. }),
             "cut to {length}"
         );
 

@@ -1,6 +1,7 @@
 //! Tests the write-ahead log's calls, and its handling of segments that are torn, damaged or belong
 //! to another node.
 
+use std::assert_matches;
 use std::sync::mpsc;
 
 use crate::common::{append, call_and_wait, open, payload, records, vote};
@@ -84,14 +85,14 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
     );
 
     let refused = append(&log, 25..26, 1).expect_err("a gap");
-    assert!(matches!(
+    assert_matches!(
         refused,
         WalError::NotConsecutive {
             expected: 20,
             found: 25,
             ..
         }
-    ));
+    );
 
     let huge = LogRecord {
         index: 20,
@@ -103,7 +104,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
 
     wal.close();
     let closed = append(&log, 20..21, 1).expect_err("closed");
-    assert!(matches!(closed, WalError::Closed));
+    assert_matches!(closed, WalError::Closed);
 }
 
 /// An entry that is corrupted on disk while the node runs must not be sent to other nodes.
@@ -118,10 +119,7 @@ fn rotten_entry_is_not_served() {
     let error = log
         .read(0..1, 1)
         .expect_err("the cache holds only the newest entries");
-    assert!(
-        matches!(error, WalError::Damaged { offset: 53, .. }),
-        "{error:?}"
-    );
+    assert_matches!(error, WalError::Damaged { offset: 53, .. });
 }
 
 #[test]
@@ -142,9 +140,7 @@ fn segments_of_another_node_are_refused() {
     let error = Wal::open(disk.shared(), other).expect_err("another node's");
     let expected = NodeId(4);
     let other_node = NodeId(3);
-    assert!(
-        matches!(error, WalError::WrongNode { expected: e, found: f, .. } if (e, f) == (expected, other_node))
-    );
+    assert_matches!(error, WalError::WrongNode { expected: e, found: f, .. } if (e, f) == (expected, other_node));
 }
 
 #[test]
@@ -167,10 +163,7 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
     disk.flip_bit(path, last_byte(&disk, path) as u64, 0);
 
     let error = open(&disk, 300).expect_err("damaged");
-    assert!(
-        matches!(&error, WalError::Damaged { file, .. } if file == path),
-        "{error}"
-    );
+    assert_matches!(&error, WalError::Damaged { file, .. } if file == path, "{error}");
 
     // If a segment is cut at a batch boundary, the rest is valid. Only the batch numbers reveal the
     // loss.
@@ -179,14 +172,12 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
     file.set_length(32).expect("cut");
 
     let error = open(&disk, 300).expect_err("cut");
-    assert!(
-        matches!(
-            &error,
-            WalError::Damaged {
-                reason: Damage::Batch,
-                ..
-            }
-        ),
+    assert_matches!(
+        &error,
+        WalError::Damaged {
+            reason: Damage::Batch,
+            ..
+        },
         "{error}"
     );
 
@@ -194,10 +185,7 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
         let disk = build();
         bailiwick_storage::Disk::remove(&disk, missing_file).expect("removed");
         let error = open(&disk, 300).expect_err("a segment is missing");
-        assert!(
-            matches!(&error, WalError::MissingSegment { file } if file == missing_file),
-            "{error}"
-        );
+        assert_matches!(&error, WalError::MissingSegment { file } if file == missing_file, "{error}");
     }
 }
 
@@ -285,10 +273,7 @@ fn lost_sector_before_a_later_batch_refuses_to_start() {
     file.write_at(512, &[0; 512]).expect("lost");
     let error = open(&disk, 1 << 20).expect_err("entries that were acknowledged are gone");
     let reason = Damage::FollowedByRecords;
-    assert!(
-        matches!(&error, WalError::Damaged { reason: r, .. } if *r == reason),
-        "{error}"
-    );
+    assert_matches!(&error, WalError::Damaged { reason: r, .. } if *r == reason, "{error}");
 }
 
 #[test]

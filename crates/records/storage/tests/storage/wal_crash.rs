@@ -1,6 +1,7 @@
 //! Tests the write-ahead log under power cuts: after every single disk operation, and with several
 //! random patterns of torn writes.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
@@ -248,15 +249,12 @@ fn failed_fsync_latches_the_log_closed() {
     disk.fail_nth(Operation::Sync, 1, std::io::ErrorKind::Other);
 
     let error = append(&log, 3..5, 1).expect_err("the sync failed");
-    assert!(
-        matches!(
-            error,
-            WalError::Io {
-                operation: "syncing",
-                ..
-            }
-        ),
-        "{error:?}"
+    assert_matches!(
+        error,
+        WalError::Io {
+            operation: "syncing",
+            ..
+        }
     );
     assert!(wal.failed());
 
@@ -325,16 +323,13 @@ fn purge_survives_a_kill_and_a_truncation() {
 
     call_and_wait(|on_done| log.truncate_after(None, on_done)).expect("truncated");
     let refused = append(&log, 0..1, 2).expect_err("the purged entries are not coming back");
-    assert!(
-        matches!(
-            refused,
-            WalError::NotConsecutive {
-                expected: 21,
-                found: 0,
-                ..
-            }
-        ),
-        "{refused:?}"
+    assert_matches!(
+        refused,
+        WalError::NotConsecutive {
+            expected: 21,
+            found: 0,
+            ..
+        }
     );
 
     call_and_wait(|on_done| log.purge(50, vote(50), on_done))

@@ -733,6 +733,8 @@ fn check_log(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -759,10 +761,7 @@ mod tests {
 
         // After the loss of all vaults, the operator must correct the regions first.
         let refused = split_voters(nodes.iter(), germany, &home, true);
-        assert!(
-            matches!(&refused, Err(RestoreError::ForbiddenRegion { region, .. }) if *region == us),
-            "{refused:?}"
-        );
+        assert_matches!(&refused, Err(RestoreError::ForbiddenRegion { region, .. }) if *region == us);
 
         let (voters, abroad) = split_voters(nodes.iter(), germany, &[eu, us], true)?;
         assert_eq!((voters.len(), abroad.len()), (3, 0));

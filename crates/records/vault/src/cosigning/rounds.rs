@@ -403,6 +403,8 @@ impl Rounds {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use bailiwick_tlog::Checkpoint;
 
     use super::*;
@@ -542,7 +544,7 @@ mod tests {
         let hour = Duration::from_hours(1);
         for at in [Timestamp::from_seconds(1), clock::now().plus(hour)] {
             let joined = send_dated(&mut rounds, member, 3, 3, at);
-            assert!(matches!(joined, Err(CosignError::WrongTime { .. })), "{at}");
+            assert_matches!(joined, Err(CosignError::WrongTime { .. }), "{at}");
         }
 
         let slow = clock::now().minus(STAMP_LEAD);

@@ -293,6 +293,7 @@ impl Vault {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::time::Duration;
 
     use axum::http::StatusCode;
@@ -403,10 +404,10 @@ mod tests {
 
         // The witness now has the checkpoint's size, and refuses a different tree of that size.
         let refused = witness.cosign(&checkpoint, &submission).await;
-        assert!(matches!(refused, Err(WitnessError::OtherHistory(_))));
+        assert_matches!(refused, Err(WitnessError::OtherHistory(_)));
 
         let smaller = Checkpoint::new("example/FR", SIZE - 1, [9; 32]).expect("valid");
         let refused = witness.cosign(&smaller, &submission).await;
-        assert!(matches!(refused, Err(WitnessError::Ahead(SIZE))));
+        assert_matches!(refused, Err(WitnessError::Ahead(SIZE)));
     }
 }

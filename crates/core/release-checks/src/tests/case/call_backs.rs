@@ -4,6 +4,8 @@
 //! These tests write the audit log directly, as a dishonest leader could, so the approvers are not
 //! protected by any vault's checks.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::DecisionSignature;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
@@ -50,10 +52,7 @@ fn transcribe_and_call_back(story: &mut Story, case: &Case) {
 fn assert_refused_by_r02(story: &mut Story, case: &Case) {
     story.approve(case);
     let refused = story.run_release_checks(case).unwrap_err();
-    assert!(
-        matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("R02")),
-        "{refused}"
-    );
+    assert_matches!(&refused, ReleaseRefusal::Policy(PolicyRefusal::Rule { reason, .. }) if reason.contains("R02"), "{refused}");
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests how approvers verify and count emergencies, and wait for their validation.
 
+use std::assert_matches;
+
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
@@ -60,27 +62,27 @@ fn a_forged_emergency_is_refused() {
     );
 
     story.approve(&case);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
-    ));
+    );
 
     story.log_panel_decision(&case, "rita", 1, Decision::Approve);
 
     // The same person cannot clear it a second time from another person's seat.
     story.log_panel_decision(&case, "rita", 2, Decision::Approve);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
-    ));
+    );
 
     // A decision about a different selection does not count.
     let other = SelectionId([9; 32]);
     story.panel_about(&case, other, "rosa", 2, Decision::Approve);
-    assert!(matches!(
+    assert_matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
-    ));
+    );
 
     story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
     story.run_release_checks(&case).unwrap();

@@ -2,6 +2,8 @@
 //!
 //! Account 1 has addresses 60 and 55 minutes before noon.
 
+use std::assert_matches;
+
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::extensions::RequestProperties;
@@ -151,11 +153,9 @@ fn an_earlier_minute_is_released_neither_with_the_last_nor_in_its_place() {
     story.world.second_vault_page = Some(honest.pages.remove(0));
 
     let refusal = story.run_release_checks(&hiding).unwrap_err();
-    assert!(
-        matches!(
-            refusal,
-            ReleaseRefusal::Confirmation(ConfirmationRefusal::Omitted { .. })
-        ),
+    assert_matches!(
+        refusal,
+        ReleaseRefusal::Confirmation(ConfirmationRefusal::Omitted { .. }),
         "{refusal}"
     );
 }

@@ -449,6 +449,8 @@ async fn wait_for_session<T, E>(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use tokio::sync::oneshot;
 
     use super::*;
@@ -465,7 +467,7 @@ mod tests {
         let moment = tokio::time::timeout(Duration::from_millis(100), &mut waiting);
         assert!(moment.await.is_err() && !ready.load(Ordering::Relaxed));
         open.send(Ok(())).expect("somebody waits");
-        assert!(matches!(waiting.await, Ok(Ok(()))));
+        assert_matches!(waiting.await, Ok(Ok(())));
         assert!(ready.load(Ordering::Relaxed));
     }
 }

@@ -2,6 +2,8 @@
 
 mod changes;
 
+use std::assert_matches;
+
 use bailiwick_api::desk::TypedField;
 use bailiwick_case::plan::EntryPlaces;
 use bailiwick_case::{Cases, Decision, Entry};
@@ -886,8 +888,8 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     assert!(!post_answer(&room, case, 1), "it answers the old version");
 
     let notes = Vec::from_iter(room.inbox.look(Cases::mail_notes));
-    assert!(matches!(notes[..], [(key, note)]
-        if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority));
+    assert_matches!(notes[..], [(key, note)]
+        if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority);
     assert!(
         notes[0]
             .1

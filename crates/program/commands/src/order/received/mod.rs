@@ -496,6 +496,8 @@ fn write_documents(documents: &[Document], folder: &Path) -> Result<(), Failure>
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
+    use std::assert_matches;
+
     use bailiwick_casework::entry::{read_package, sign_order};
     use bailiwick_envelope::SigningKey;
     use bailiwick_envelope::order::attachments_digest;
@@ -613,7 +615,7 @@ issuing = { kind = "court", date = 2026-12-21 }
         );
 
         let id = "ab".repeat(32);
-        assert!(matches!(id.parse(), Ok(Readable::Request(_))));
-        assert!(matches!(id[1..].parse(), Ok(Readable::File(_))));
+        assert_matches!(id.parse(), Ok(Readable::Request(_)));
+        assert_matches!(id[1..].parse(), Ok(Readable::File(_)));
     }
 }

@@ -4,6 +4,7 @@
 //!
 //! The records are not decrypted here. The test only signs the releases.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::approval::Approval;
@@ -70,7 +71,7 @@ impl Lapse {
                 let statement = self.world.statement(request, role, number);
                 let approval = Approval::sign(statement, &person.key);
                 let decided = self.world.by(person.name.as_str(), decide(approval));
-                assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
+                assert_matches!(decided, Outcome::Decided { .. });
             }
         }
     }

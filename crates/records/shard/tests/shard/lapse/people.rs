@@ -2,6 +2,7 @@
 //! officers and operators come and go, and the machines of an edge, a vault and an approver are
 //! replaced. The approvers' trust file is kept up to date, as operators would do.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use bailiwick_envelope::hold::HoldOrder;
@@ -204,15 +205,9 @@ impl Lapse {
         let change = enrolment(&self.world, &entry(AUTHORITY, &officer));
         let [first, other] = [day, day + 1].map(|number| format!("operator-{number}"));
         let proposed = propose(&mut self.world, &first, &change);
-        assert!(
-            matches!(proposed, Outcome::ChangeProposed { .. }),
-            "{proposed:?}"
-        );
+        assert_matches!(proposed, Outcome::ChangeProposed { .. });
         let confirmed = confirm(&mut self.world, &other, &change);
-        assert!(
-            matches!(confirmed, Outcome::ChangeConfirmed { .. }),
-            "{confirmed:?}"
-        );
+        assert_matches!(confirmed, Outcome::ChangeConfirmed { .. });
         self.people.officers.push(officer);
     }
 
@@ -266,10 +261,7 @@ impl Lapse {
                 successor: Some(self.member(role, at)),
             };
             let changed = self.world.by("operator", signed(&update, &ENOUGH));
-            assert!(
-                matches!(changed, Outcome::RosterChanged { .. }),
-                "{changed:?}"
-            );
+            assert_matches!(changed, Outcome::RosterChanged { .. });
         }
     }
 }

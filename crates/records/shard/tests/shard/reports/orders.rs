@@ -1,6 +1,7 @@
 //! Invents orders. Each becomes steps that the shard takes at given times, and facts in the model
 //! that say what a report should make of them.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -146,7 +147,7 @@ fn store_records(world: &mut World, first_user: u8) {
         contents: vec![1; CONTENT_BYTES].into(),
     };
     let outcome = world.by("edge-1", body);
-    assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
+    assert_matches!(outcome, Outcome::BlockStored(_));
 }
 
 /// Enters a case's current request, and takes the facts that a desk would have about it.
@@ -343,10 +344,7 @@ impl Script {
             if has_parts {
                 let reason = "entered by mistake".to_owned();
                 let outcome = world.by("intake-1", CommandBody::RecallRequest { request, reason });
-                assert!(
-                    matches!(outcome, Outcome::StateChanged { .. }),
-                    "{outcome:?}"
-                );
+                assert_matches!(outcome, Outcome::StateChanged { .. });
             } else {
                 world.stated(request, "intake-2", ending);
             }
@@ -584,10 +582,7 @@ impl Script {
                 let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
                 let turn = world.turn(id);
                 let outcome = world.by("member", CommandBody::Assess { assessment, turn });
-                assert!(
-                    matches!(outcome, Outcome::StateChanged { .. }),
-                    "{outcome:?}"
-                );
+                assert_matches!(outcome, Outcome::StateChanged { .. });
             }
         });
 

@@ -362,6 +362,8 @@ pub(super) async fn change_secrecy(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::testing::World;
 
@@ -389,7 +391,7 @@ mod tests {
         let fields = [("anyway", "yes"), ("checked", "yes")];
         world.upload(&path(id), &fields, &[], &ada).await;
         let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
-        assert!(matches!(&posted[..], [asked] if asked.skip_unknown));
+        assert_matches!(&posted[..], [asked] if asked.skip_unknown);
     }
 
     #[tokio::test]
@@ -413,7 +415,7 @@ mod tests {
 
         world.upload(&path(id), &fields, &[], &ada).await;
         let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
-        assert!(matches!(&posted[..], [asked] if asked.settle_lost));
+        assert_matches!(&posted[..], [asked] if asked.settle_lost);
     }
 
     #[test]
