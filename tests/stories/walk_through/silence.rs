@@ -25,7 +25,7 @@ use super::search::{SEARCH, order};
 use super::team::{Case, PATIENCE};
 
 const UNASKED: &str = "We could not ask our own systems in US";
-const UNCHECKED: &str = "could not check whether it has retracted or restored records";
+const UNCHECKED: &str = "could not check whether it has lost, retracted or restored records";
 
 /// A signed order about one account, which has arrived at the desk.
 struct DeskCase<'a> {

@@ -19,7 +19,8 @@ pub const RETRACTED: Text = crate::texts::letter::RETRACTED;
 /// The reservation in every answer whose kinds and dates belong to a retraction that was undone
 /// after the deletion of its records could begin.
 pub const UNDONE_LATE: Text = crate::texts::letter::UNDONE_LATE;
-/// The reservation in an answer for which a jurisdiction has not listed its retractions in time.
+/// The reservation in an answer for which a jurisdiction has not listed its losses or its
+/// retractions in time.
 pub const RETRACTIONS_UNCHECKED: Text = crate::texts::letter::RETRACTIONS_UNCHECKED;
 
 /// The type and contents of a letter to an authority.

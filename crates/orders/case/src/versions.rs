@@ -255,7 +255,7 @@ impl Case {
     }
 
     /// Iterates over the present version's entries whose requests have not been taken back.
-    pub(crate) fn standing_entries(&self) -> impl Iterator<Item = &EnteredOrder> {
+    pub fn standing_entries(&self) -> impl Iterator<Item = &EnteredOrder> {
         self.current_entries()
             .filter(|entry| !self.mail.versions.taken_back.contains(&entry.request))
     }

@@ -124,12 +124,12 @@ impl Inquiry {
     }
 
     /// Returns the losses of other jurisdictions than the request's. An order may have no request
-    /// there only because of them. A jurisdiction that does not answer in time adds none.
+    /// there only because of them. Also returns whether all of these have answered in time.
     pub(crate) async fn losses_abroad(
         &self,
         cluster: &Cluster,
         jurisdictions: &[Jurisdiction],
-    ) -> Vec<Period> {
+    ) -> (Vec<Period>, bool) {
         // Another jurisdiction has other pseudonyms.
         let inquiry = Self {
             subjects: None,
@@ -139,12 +139,12 @@ impl Inquiry {
             .iter()
             .map(|jurisdiction| timeout(READ_TIMEOUT, inquiry.losses(cluster, *jurisdiction)))
             .collect();
-        join_all(reads)
+        let replies: Vec<Vec<Period>> = join_all(reads)
             .await
             .into_iter()
             .filter_map(|reply| reply.ok()?.ok())
-            .flatten()
-            .collect()
+            .collect();
+        (replies.concat(), replies.len() == jurisdictions.len())
     }
 
     /// Returns whether a jurisdiction has a loss that can affect the result, or does not say in

@@ -100,13 +100,13 @@ impl Sources<'_> {
             others.retain(|jurisdiction| *jurisdiction != own && !silent.contains(jurisdiction));
 
             let inquiry = Inquiry::of_part(view, self.order);
-            let (is_checked, lost) = join(
+            let (has_all_retractions, (lost, has_all_losses)) = join(
                 Box::pin(retractions.add_others(self.cluster, &others)),
                 Box::pin(inquiry.losses_abroad(self.cluster, &others)),
             )
             .await;
             facts.losses_abroad.insert(view.id, lost);
-            if !is_checked {
+            if !(has_all_retractions && has_all_losses) {
                 facts.with_unchecked_retractions.push(view.id);
             }
             if retractions.outdated_at(view, answer).is_some() {

@@ -410,6 +410,12 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             );
             Problem::input("order", "panel_refused", &reason)
         }
+        SubmissionError::PanelSilent(place, failure) => {
+            let reason = format!(
+                "could not find out whether the rights panel in {place} has refused this order ({failure}): enter this part again once {place} answers"
+            );
+            Problem::new(status, "order", "unavailable", &reason)
+        }
         SubmissionError::Seal(error) => {
             Problem::new(status, "certificate", "not_sealed", &error.to_string())
         }

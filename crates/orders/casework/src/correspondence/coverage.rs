@@ -50,7 +50,8 @@ pub struct Coverage {
     pub has_retractions: bool,
     /// Whether a retraction that was undone late may have deleted records of the request.
     pub has_late_undoing: bool,
-    /// Whether another jurisdiction that accepts the order has not listed its retractions in time.
+    /// Whether another jurisdiction that accepts the order has not listed its losses or its
+    /// retractions in time.
     pub has_unchecked_retractions: bool,
     /// The times of storage whose data may be lost, as far as they can make a denial of records
     /// false.

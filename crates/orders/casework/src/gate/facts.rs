@@ -45,7 +45,8 @@ pub struct Facts {
     pub with_retractions: Vec<RequestId>,
     /// Those of `requests` whose records a retraction may have deleted before it was undone.
     pub with_late_undoing: Vec<RequestId>,
-    /// Those of `requests` for which another jurisdiction has not listed its retractions in time.
+    /// Those of `requests` for which another jurisdiction has not listed its losses or its
+    /// retractions in time.
     pub with_unchecked_retractions: Vec<RequestId>,
     /// For each of `requests` that has a result, the losses of the other jurisdictions that accept
     /// the order.

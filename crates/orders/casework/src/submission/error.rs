@@ -38,6 +38,9 @@ pub enum SubmissionError {
     LaterAddress,
     /// The rights panel of this jurisdiction has refused another part of the order.
     PanelRefused(Jurisdiction),
+    /// This jurisdiction has another part of the order, and has not said whether its rights panel
+    /// has refused it.
+    PanelSilent(Jurisdiction, CallFailure),
     /// The order could not be encrypted to the approvers.
     Seal(SealOrderError),
     /// The vaults refused the request, or did not answer.
@@ -131,6 +134,9 @@ impl From<SubmissionError> for Failure {
                     "write the letter of refusal, or enter the order in {place} again and wait for that panel's consent"
                 ),
             ),
+            SubmissionError::PanelSilent(place, failure) => failure.to_failure(&format!(
+                "could not find out whether the rights panel in {place} has refused this order"
+            )),
             SubmissionError::Seal(SealOrderError::Certificate(error)) => {
                 error.to_failure(not_sealed)
             }

@@ -44,7 +44,7 @@ pub(super) fn check<'a>(
         let look = |place: Jurisdiction| async move {
             let reading = read_parts(cluster, place, request);
             if !is_urgent && options.entered_in.contains(&place) {
-                return reading.await;
+                return reading.await.map_err(|failure| SubmissionError::PanelSilent(place, failure));
             }
             let reply = timeout(PATIENCE, reading).await;
             Ok(reply.ok().and_then(Result::ok).unwrap_or_default())
@@ -52,7 +52,7 @@ pub(super) fn check<'a>(
 
         jurisdictions.extend(options.entered_in);
         let looks: Vec<_> = jurisdictions.into_iter().map(look).collect();
-        let parts = try_join_all(looks).await.map_err(SubmissionError::Lookup)?;
+        let parts = try_join_all(looks).await?;
         match opposed_by(request, ticket, &parts.concat()) {
             Some(place) => Err(SubmissionError::PanelRefused(place)),
             None => Ok(()),

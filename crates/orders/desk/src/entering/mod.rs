@@ -421,7 +421,7 @@ impl Desk {
 
         let entered_in: Vec<_> = case
             .into_iter()
-            .flat_map(Case::current_entries)
+            .flat_map(Case::standing_entries)
             .map(|part| part.jurisdiction)
             .collect();
         let options = Options {

@@ -406,7 +406,7 @@ letter-shared-address = For some IPv4 addresses the source port is not known. Ot
 letter-may-lack-records = At the time of our search, an unauthorised person may have removed or hidden records. This answer may therefore be incomplete. Where it says that we hold or found no data, that does not prove that there are none.
 letter-retracted = We have retracted some stored records of the requested kinds, because we found them to be wrong. This answer leaves such records out. That does not mean that any of them concerned your order.
 letter-undone-late = We had retracted some stored records of the requested kinds, and have since reversed that. Some may have been deleted in the meantime. This answer may therefore be incomplete, and a phone number may have ended earlier than it shows. That does not mean that any of them concerned your order.
-letter-retractions-unchecked = One of our systems did not answer when this letter was written, so we could not check whether it has retracted or restored records. This answer may therefore be incomplete. That does not mean that this system holds records that concern your order.
+letter-retractions-unchecked = One of our systems did not answer when this letter was written, so we could not check whether it has lost, retracted or restored records. This answer may therefore be incomplete. That does not mean that this system holds records that concern your order.
 
 letter-reason = Reason:
 

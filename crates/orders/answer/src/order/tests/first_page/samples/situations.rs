@@ -304,7 +304,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
     );
     page.sample(
         usual,
-        "Another jurisdiction that accepts the order has not listed its retractions within five seconds.",
+        "Another jurisdiction that accepts the order has not listed its losses or its retractions within five seconds.",
         |answer| answer.outline.has_unchecked_retractions = true,
     );
     page.sample(
