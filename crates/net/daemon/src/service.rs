@@ -9,6 +9,8 @@ use anyhow::Context;
 use bailiwick_calls::TrustFile;
 #[cfg(feature = "full")]
 use bailiwick_envelope::departed_members::members_without_reviewers;
+#[cfg(feature = "full")]
+use bailiwick_envelope::passkey::is_for_development;
 use bailiwick_transport::{TlsFiles, TlsIdentity};
 #[cfg(feature = "full")]
 use bailiwick_types::Jurisdiction;
@@ -144,6 +146,11 @@ fn sealing_obstacles(trust: &TrustFile, sealed: &[Jurisdiction]) -> Vec<String> 
         None => vec![format!(
             "it does not list {jurisdiction}, for which this service encrypts records"
         )],
+        Some(section) if section.voters.is_empty() && !is_for_development(&section.origin) => {
+            vec![format!(
+                "{jurisdiction}: `voters` is missing, so a vault of any region could get its calls"
+            )]
+        }
         Some(section) => members_without_reviewers(&section.roster, &section.former)
             .into_iter()
             .map(|line| format!("{jurisdiction}: {line}"))

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use bailiwick_casework::profile::{Profile, missing};
 use bailiwick_client::edge_http::EdgeClient;
-use bailiwick_client::{Cluster, ClusterOptions};
+use bailiwick_client::{Cluster, ClusterOptions, TrustFile};
+use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_daemon::revocations;
 use bailiwick_transport::TlsIdentity;
@@ -41,12 +42,38 @@ pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
 /// because a freeze must reach a group wherever it is.
 ///
 /// # Errors
-/// [`Failure`] (usage) when the profile names a trust file that cannot be used.
+/// [`Failure`] (usage) when the trust file cannot be used. Outside development, a profile must have
+/// one that lists every jurisdiction's voters.
 pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) -> Result<(), Failure> {
-    if cluster.tls().identity().role != PeerRole::Operator && profile.trust.is_some() {
-        cluster.trust_voters(&profile.trust_file()?);
+    let is_required = is_for_production(&profile.trust_domain);
+    if cluster.tls().identity().role == PeerRole::Operator
+        || (profile.trust.is_none() && !is_required)
+    {
+        return Ok(());
     }
+
+    let trust = profile.trust_file()?;
+    if is_required {
+        ensure_voters(&trust)?;
+    }
+    cluster.trust_voters(&trust);
     Ok(())
+}
+
+/// Fails if a trust file lists no voters for one of its jurisdictions.
+pub(crate) fn ensure_voters(trust: &TrustFile) -> Result<(), Failure> {
+    match trust
+        .jurisdictions
+        .iter()
+        .find(|section| section.voters.is_empty())
+    {
+        Some(section) => Err(Failure::usage(
+            format!("the trust file has no voters for {}", section.jurisdiction),
+            "a vault of any region could get that jurisdiction's calls",
+            "list its vaults under [[jurisdictions.voters]], as in config/trust.toml",
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Creates a client for the profile's edge, without connecting yet.

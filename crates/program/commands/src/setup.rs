@@ -43,6 +43,30 @@ pub fn ensure_committees_survive(trust: &TrustFile) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Fails if a trust file lists no operator for one of its jurisdictions. Such a jurisdiction would
+/// get no root, and so require no signatures on commands.
+///
+/// # Errors
+/// Returns a refusal that names the jurisdiction.
+pub fn ensure_commands_are_signed(trust: &TrustFile) -> Result<(), Failure> {
+    match trust
+        .jurisdictions
+        .iter()
+        .find(|section| section.operators.is_empty())
+    {
+        Some(section) => Err(Failure::refused(
+            "could not initialise the cluster",
+            format!(
+                "the trust file has no operators for {}, so its leading vault could unfreeze, \
+                 recall and erase on its own word",
+                section.jurisdiction
+            ),
+            "list them under [[jurisdictions.operators]] in every trust file, as in config/trust.toml",
+        )),
+        None => Ok(()),
+    }
+}
+
 /// The list of nodes that `operator init` reads.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]

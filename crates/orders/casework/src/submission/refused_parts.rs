@@ -44,7 +44,9 @@ pub(super) fn check<'a>(
         let look = |place: Jurisdiction| async move {
             let reading = read_parts(cluster, place, request);
             if !is_urgent && options.entered_in.contains(&place) {
-                return reading.await.map_err(|failure| SubmissionError::PanelSilent(place, failure));
+                return reading
+                    .await
+                    .map_err(|failure| SubmissionError::PanelSilent(place, failure));
             }
             let reply = timeout(PATIENCE, reading).await;
             Ok(reply.ok().and_then(Result::ok).unwrap_or_default())

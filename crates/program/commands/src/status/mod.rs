@@ -199,7 +199,7 @@ struct Document {
     /// The jurisdictions whose leader sent no report on approvers and edges.
     unreported: Vec<UncheckedJurisdiction>,
     /// The jurisdictions that require no signatures on commands that destroy or unlock data.
-    /// `bailiwick status` does not count this as a problem, because such a jurisdiction works.
+    /// That is a problem, except in a cluster for development.
     without_root: Vec<Jurisdiction>,
     #[serde(flatten)]
     thefts: TheftReport,
@@ -443,6 +443,11 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
                 .flat_map(|system| &system.desks_without_backup);
             let problems = missing_backups(&document.backups, desks);
             document.problems.extend(problems);
+
+            let unsigned = |code| format!("{code} has no root of signing keys");
+            document
+                .problems
+                .extend(document.without_root.iter().map(unsigned));
         }
 
         document

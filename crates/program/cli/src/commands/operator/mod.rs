@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_commands::bootstrap::{self, BootstrapOptions};
 use bailiwick_commands::options::GlobalOptions;
-use bailiwick_commands::setup::{NodesFile, ensure_committees_survive};
+use bailiwick_commands::setup::{NodesFile, ensure_commands_are_signed, ensure_committees_survive};
 use bailiwick_daemon::config::is_for_production;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_service::failure::OrFail;
@@ -138,8 +138,12 @@ fn init(
     global: &GlobalOptions,
 ) -> Result<(), Failure> {
     global.with_caller(async |caller| {
-        if is_for_production(&caller.profile.trust_domain) && !accepts_small_committee {
-            ensure_committees_survive(&caller.profile.trust_file()?)?;
+        if is_for_production(&caller.profile.trust_domain) {
+            let trust = caller.profile.trust_file()?;
+            ensure_commands_are_signed(&trust)?;
+            if !accepts_small_committee {
+                ensure_committees_survive(&trust)?;
+            }
         }
 
         let id = caller

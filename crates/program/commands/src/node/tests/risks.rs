@@ -2,10 +2,12 @@
 //! not start.
 
 use bailiwick_client::TrustFile;
+use bailiwick_daemon::service::check_trust;
 
 use super::*;
 use crate::bootstrap::refuse_without_backups;
-use crate::setup::ensure_committees_survive;
+use crate::connect::ensure_voters;
+use crate::setup::{ensure_commands_are_signed, ensure_committees_survive};
 
 const TRUST: [&str; 2] = [
     "org trust @c/c.roster --yes --dir @p",
@@ -32,6 +34,38 @@ fn one_small_committee_needs_both_administrators_once() {
 
     let refusal = ensure_committees_survive(&providers_trust(root)).unwrap_err();
     assert!(refusal.why.contains("legal-review needs 5 of 6"));
+}
+
+#[test]
+fn a_hand_written_trust_file_needs_operators_and_voters() {
+    let sample = include_str!("../../../../../../config/trust.toml");
+    let mut trust: TrustFile = toml::from_str(sample).unwrap();
+    ensure_commands_are_signed(&trust).unwrap();
+    ensure_voters(&trust).unwrap();
+
+    trust.jurisdictions[0].operators.clear();
+    let refusal = ensure_commands_are_signed(&trust).unwrap_err();
+    assert!(refusal.why.contains("no operators for FR"), "{refusal}");
+    trust.jurisdictions[0].voters.clear();
+    let refusal = ensure_voters(&trust).unwrap_err().to_string();
+    assert!(refusal.contains("no voters for FR"), "{refusal}");
+}
+
+#[test]
+fn an_edge_or_a_desk_needs_voters_outside_development() {
+    let sample = include_str!("../../../../../../config/trust.toml");
+    let mut file: toml::Table = toml::from_str(sample).unwrap();
+    let france = file["jurisdictions"][0].as_table_mut().unwrap();
+    france.remove("voters");
+
+    let check = |text: &str| check_trust(text, &["FR".parse().unwrap()]);
+    let text = file.to_string();
+    check(&text).unwrap();
+    let refusal = check(&text.replace("bailiwick.example/FR", "example.org/FR")).unwrap_err();
+    assert!(
+        refusal.to_string().contains("`voters` is missing"),
+        "{refusal}"
+    );
 }
 
 #[test]
