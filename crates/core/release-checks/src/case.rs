@@ -505,6 +505,7 @@ impl CaseAssembly<'_> {
                 self.place,
                 self.request,
                 &endings,
+                order.scope.is_current && self.request.purpose != Purpose::Search,
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
