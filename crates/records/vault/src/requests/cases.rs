@@ -13,7 +13,7 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::case::{OrderForMember, RequestView};
 use bailiwick_envelope::order::{CASE_NUMBER_PART, COVER_NOTE_FILE, SealedFile};
 use bailiwick_envelope::statement::{CaseStatement, Stated};
-use bailiwick_shard::{CommandBody, Outcome, Proof, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Proof, query};
 use bailiwick_types::{Identity, PeerRole, RequestId, Role, ShardId, Slot};
 use bytes::Bytes;
 
@@ -144,6 +144,9 @@ impl Vault {
         // A desk cannot speak for another service.
         self.statement_author(call.peer, shard, &ending.statement)
             .await?;
+
+        // An ending also goes to jurisdictions that have never had a record or a request.
+        self.turn_on(shard, Feature::OrderEndings).await?;
         self.propose(call, shard, CommandBody::EndOrder(Box::new(ending)))
             .await?;
 
