@@ -140,7 +140,9 @@ def main() -> None:
         require(opened == [NUMBER, ADDRESS], f"the first answer has {opened}")
 
         cluster.pass_year()
-        cluster.pass_time(402 * DAY - YEAR)
+        cluster.pass_time(401 * DAY - YEAR)
+        # The vaults wait for a day before they destroy the keys that a jump of the clocks has made due.
+        cluster.pass_day()
         cluster.wait_until_healthy()
         opened = cluster.answer_paper_order("2028/1")
         require(opened == [NUMBER], f"after 400 days, the answer has {opened}")
