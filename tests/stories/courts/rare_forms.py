@@ -194,9 +194,6 @@ def check_panel(office: Office, request: str) -> None:
     state(office.colleague, request, "confirmed")
     wait_for("the rights panel", lambda: office.read_request(request)["state"] == "escalated")
 
-    reasons = str(shown(office.services, PANEL[0], "review", "show", request)["why the panel"])
-    assert "The order describes it as" in reasons and "further reasons" not in reasons, reasons
-
     path, note = f"/requests/DE/{request}", "The post is an opinion."
     for person in PANEL:
         member = Browser(office.clerk.origin, person)

@@ -109,7 +109,7 @@ impl Generator<'_> {
             "jurisdiction": self.served_jurisdictions().first(),
             "policies": has_policies.then(|| self.unpacked_path("policies")),
             "register": self.register().filter(|_| writes_letters),
-            "desk": self.first_url(Kind::Desk).filter(|_| writes_letters || card.kind == Kind::Panel),
+            "desk": self.first_url(Kind::Desk).filter(|_| writes_letters),
         });
         merge_into_table([self.common_settings(), profile, role_settings])
     }

@@ -1,5 +1,5 @@
 //! Asks the profile's desk about a request: whether an e-mail holds its records or its denial back,
-//! what the desk keeps of its order, and why the rights panel is asked.
+//! and what the desk keeps of its order.
 //!
 //! # Security
 //! Only the desk knows of an e-mail that withdraws an order, so its silence holds the answer back
@@ -11,7 +11,6 @@ use anyhow::{Context, bail};
 use axum::body::Bytes;
 use axum::http::{Request, StatusCode};
 use bailiwick_api::desk::{ARRIVAL_BODY_BYTES, KeptOrder};
-use bailiwick_api::referral::{PanelFile, Referral};
 use bailiwick_casework::mail::UnreadMail;
 use bailiwick_casework::mail::mailbox_check::checked_by;
 use bailiwick_casework::mail::note::has_case_number;
@@ -119,22 +118,6 @@ pub(crate) async fn kept_order(
         Some(url) if view.case.is_some() => ask(profile, url, view, "order").await,
         _ => Ok(None),
     }
-}
-
-/// Returns why the rights panel is asked about a request, or `None` if the profile names no desk.
-/// The desk tells only a member of the panel.
-///
-/// # Errors
-/// Fails if the desk cannot be asked.
-pub(crate) async fn referral(
-    profile: &Profile,
-    view: &RequestView,
-) -> anyhow::Result<Option<Referral>> {
-    let Some(url) = &profile.desk else {
-        return Ok(None);
-    };
-    let file = ask::<PanelFile>(profile, url, view, "objections").await?;
-    Ok(file.and_then(|file| file.referral))
 }
 
 /// Returns the id of a request's case, if the profile has a desk that names one.

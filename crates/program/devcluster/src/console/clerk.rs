@@ -151,8 +151,8 @@ pub fn hand_out_answers(layout: &Layout) -> LocalBoxFuture<'_, ()> {
     })
 }
 
-/// Names the clerk's desk in a person's profile. Commands ask it about unread e-mails, and for the
-/// panel's reasons. A profile that already names a desk stays as it is.
+/// Names the clerk's desk in a person's profile, so that their commands answer no order that an
+/// e-mail holds back. A profile that already names a desk stays as it is.
 fn name_desk(layout: &Layout, person: &str) -> anyhow::Result<()> {
     let path = layout.profile(person);
     let named = || format!("cannot name the desk in {}", path.display());
@@ -168,12 +168,8 @@ fn name_desk(layout: &Layout, person: &str) -> anyhow::Result<()> {
 }
 
 async fn serve_answers(layout: &Layout) -> Result<(), Failure> {
-    for person in [RECIPIENT, INTAKE]
-        .into_iter()
-        .chain(PANEL.map(|(_, member)| member))
-    {
-        name_desk(layout, person)?;
-    }
+    name_desk(layout, RECIPIENT)?;
+    name_desk(layout, INTAKE)?;
     let recipient = Caller::load(&layout.profile(RECIPIENT))?;
     let folder = folder(layout);
     let options = ServeOptions {
