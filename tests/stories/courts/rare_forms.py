@@ -137,14 +137,30 @@ def check_confirmation(office: Office, account: str) -> str:
     return hold
 
 
-def enter(office: Office, reference: str, account: str) -> tuple[str, str]:
-    """Enters an order about defamation, which must go before the rights panel, and returns its case and its request."""
+def type_in(office: Office, reference: str, account: str, offence: str) -> tuple[str, Page]:
+    """Types an order in, and returns its case and the page on which the clerk enters it."""
     case, page = arrive_on_paper(office, reference, {"authority": PROSECUTOR, "priority": "routine"})
     typed = typed_order(reference, account) | {"issued_at": days_ago(0)[:19], "zone": "", "scope.purpose": "identify"}
-    typed |= {"offence.label": "spread lies about a neighbour", "offence.code": "defamation"}
+    typed |= {"offence.label": "spread lies about a neighbour", "offence.code": offence}
     typed |= {"subject_role": "suspect", "offence.maximum_years": "5", "terms_violation": "true"}
-    page = office.clerk.submit(page, f"/orders/{case}", typed)
+    return case, office.clerk.submit(page, f"/orders/{case}", typed)
+
+
+def enter(office: Office, reference: str, account: str) -> tuple[str, str]:
+    """Enters an order about defamation, which must go before the rights panel, and returns its case and its request."""
+    case, page = type_in(office, reference, account, "defamation")
     return case, enter_typed(office, case, page)
+
+
+def check_number_of_refused_case(office: Office) -> None:
+    """A reviewer sees the case's number, although a rule has refused the order at once."""
+    case, page = type_in(office, "rare-25", "preserved", "apostasy")
+    office.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
+    [request] = office.services.ask(f"/v1/arrivals/{case}/case")["requests"]
+    wait_for("the refusal", lambda: office.read_request(request["id"])["state"] == "refused")
+
+    reviewer = Browser(office.clerk.origin, "anna")
+    wait_for("the case's number", lambda: case[:8] in reviewer.load("/cases").source)
 
 
 def enter_typed(office: Office, case: str, page: Page) -> str:
@@ -250,3 +266,4 @@ def check_forms(office: Office) -> None:
     case, request = enter(office, "rare-24", "preserved")
     for _ in range(2):
         request = check_withdrawal(office, case, request)
+    check_number_of_refused_case(office)

@@ -18,7 +18,7 @@ use super::messages::SenderCheck;
 use crate::losses::READ_TIMEOUT;
 
 /// The note is this part of the order's first file. No file has more than 33 parts, and intake may
-/// replace a part while the request is open.
+/// replace this one until the request expires.
 const NOTE_PART: u8 = u8::MAX;
 
 /// What the desk knows about the e-mails of a request's case.
@@ -40,8 +40,7 @@ pub struct MailNote {
 }
 
 impl MailNote {
-    /// Stores the note for a request that this service has entered. If the request has ended, the
-    /// vaults keep the case number, and refuse the rest.
+    /// Stores the note for a request that this service has entered.
     ///
     /// # Errors
     /// Returns [`CallFailure`] if the vaults refuse the note or do not answer.
@@ -107,20 +106,13 @@ impl MailNote {
         request: RequestId,
     ) -> Option<Self> {
         let shard = ShardId::home(jurisdiction);
-        let read_part = |part| async move {
-            let message = ReadFilePart::new(ReadOrder { shard, request }, 0, part);
-            let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
-            tokio::time::timeout(READ_TIMEOUT, reading).await.ok()?.ok()
-        };
-
-        if let Some(json) = read_part(NOTE_PART).await? {
-            return serde_json::from_slice(&json).ok();
+        let message = ReadFilePart::new(ReadOrder { shard, request }, 0, NOTE_PART);
+        let reading = cluster.send(shard, calls::READ_FILE_PART, &message);
+        match tokio::time::timeout(READ_TIMEOUT, reading).await {
+            Ok(Ok(Some(json))) => serde_json::from_slice(&json).ok(),
+            Ok(Ok(None)) => Some(Self::default()),
+            _ => None,
         }
-        let number = read_part(CASE_NUMBER_PART).await?;
-        Some(Self {
-            case_number: number.and_then(|bytes| bytes.first_chunk().copied()),
-            ..Self::default()
-        })
     }
 
     /// Returns whether there is nothing to tell.

@@ -133,7 +133,7 @@ impl Desk {
         Ok(true)
     }
 
-    /// Sends a note. A refusal is final, because it means that the request has ended.
+    /// Sends a note. A refusal is final, because it means that the request takes no more.
     async fn send_mail_note(&self, key: RequestKey, note: MailNote) -> Result<(), CallFailure> {
         match note.send(&self.cluster, key.0, key.1).await {
             Err(CallFailure::Refused(_)) => Ok(()),

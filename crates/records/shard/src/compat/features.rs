@@ -373,6 +373,6 @@ features! {
     ReviewedDenials = 23,
     /// A request stays with the rights panel once a member has voted to refuse it.
     LastingVotes = 23,
-    /// A desk can store its case number with a request that has already ended.
+    /// A desk can store its case number and its note with a request that has already ended.
     LateCaseNumbers = 23,
 }

@@ -60,7 +60,7 @@ pub fn case_number_part(
 
 /// Stores a part of a file for an open request, if the caller entered that request. A part that is
 /// sent again replaces the earlier one, because a restarted service encrypts the file afresh. An
-/// ended request takes only its case number, until the deletion of its files draws near.
+/// ended request takes only its desk's note, and only long before its files are deleted.
 pub(crate) fn store_part(
     machine: &mut Machine<'_>,
     id: RequestId,
@@ -77,11 +77,12 @@ pub(crate) fn store_part(
     }
 
     let state = row.state_at(machine.stamp);
-    // A rule can refuse a request before its desk has sent the number.
-    let is_late_number = (part.number, part.part) == (0, CASE_NUMBER_PART)
+    // A rule can refuse a request before its desk has sent the case number, and the note after it.
+    let is_late_note = part.number == 0
+        && part.part >= CASE_NUMBER_PART
         && machine.stamp < request_until(&row)
         && machine.has(Feature::LateCaseNumbers)?;
-    if !state.is_open() && !is_late_number {
+    if !state.is_open() && !is_late_note {
         return Err(illegal_event(state, "keep a file").into());
     }
 

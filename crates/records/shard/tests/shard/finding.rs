@@ -70,6 +70,7 @@ fn an_ended_request_takes_its_case_number_but_no_file() {
     };
     assert!(!is_kept(&mut world, 0));
     assert!(is_kept(&mut world, CASE_NUMBER_PART));
+    assert!(is_kept(&mut world, u8::MAX));
     assert_eq!(ids(&world, &words("0a2b3c4d")), [request]);
 
     // Nothing would delete a number that came after the request's files had gone.
