@@ -342,7 +342,7 @@ fn check_names(
 ///
 /// An order without a period asks for the current phone number, so the window begins at about the
 /// request's log time. An earlier one would also select numbers that have been replaced. If such an
-/// order is repeated after a retraction, the window is the minute of its first entry.
+/// order is entered again after its answer, the window is the minute of that answer.
 ///
 /// # Security
 /// That minute is unknown while an earlier request is unread. Rule R15 then fails for any
@@ -359,7 +359,7 @@ fn allowed_window(
     let earlier = sources.earlier;
     let identifiers = subjects.identifiers();
     let Some(minutes) =
-        earlier.minutes_before_retraction(sources.follower, place, request, scope, identifiers)
+        earlier.answered_minutes(sources.follower, place, request, scope, identifiers)
     else {
         return start..end;
     };
@@ -505,7 +505,6 @@ impl CaseAssembly<'_> {
                 self.place,
                 self.request,
                 &endings,
-                order.scope.is_current && self.request.purpose != Purpose::Search,
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,

@@ -17,8 +17,7 @@ use bailiwick_policy::case::EarlierFact;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::limits::CASES_KEPT;
 use bailiwick_types::{
-    Category, Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp,
-    searchable,
+    Digest, Jurisdiction, Name, RequestId, RequestState, SubjectPseudonym, Timestamp, searchable,
 };
 
 pub(crate) use self::endings::Endings;
@@ -459,17 +458,12 @@ impl EarlierRequests {
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects. Any
     /// request counts if its ending concerns `request`, even one that was logged later.
-    ///
-    /// # Security
-    /// An order without a period gets a new minute at each entry. If `asks_for_current_number`,
-    /// its earlier requests therefore count for that minute, so that it opens no later number.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
         endings: &Endings,
-        asks_for_current_number: bool,
     ) -> Option<Vec<EarlierFact>> {
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
@@ -501,17 +495,13 @@ impl EarlierRequests {
             if ending.is_some() || (is_related && !is_same_matter) {
                 let may_be_repeated = self.retraction_between(follower, id, place).is_some();
                 let is_same_order = has_same_order(follower, id, request.id());
-                let mut fact = earlier.fact();
-                if is_same_order && asks_for_current_number {
-                    move_numbers_to_time_of(request, &mut fact.scope);
-                }
                 related.push(EarlierFact {
                     answered: !may_be_repeated
                         && !endings.has_ended(id)
                         && earlier.is_open_or_answered(follower, history, is_same_order),
                     may_be_repeated,
                     ending,
-                    ..fact
+                    ..earlier.fact()
                 });
             }
         }
@@ -592,16 +582,6 @@ impl EarlierRequest {
             is_for_last_address: self.last_address_end.is_some(),
             may_be_repeated: false,
             ending: None,
-        }
-    }
-}
-
-/// Gives the lines for phone numbers in `scope` the window that `request` has for them.
-fn move_numbers_to_time_of(request: &DisclosureRequest, scope: &mut [ScopeLine]) {
-    let is_for_number = |line: &ScopeLine| line.categories == [Category::Phone];
-    if let Some(asked) = request.scope.iter().find(|line| is_for_number(line)) {
-        for line in scope.iter_mut().filter(|line| is_for_number(line)) {
-            (line.from, line.to) = (asked.from, asked.to);
         }
     }
 }

@@ -185,14 +185,14 @@ fn forgotten_answered_request_is_still_a_duplicate() {
     assert_eq!(earlier.unread(follower, place), [id]);
     assert!(
         earlier
-            .related_earlier_requests(follower, place, &again, &Endings::default(), false)
+            .related_earlier_requests(follower, place, &again, &Endings::default())
             .is_none(),
         "unread"
     );
 
     earlier.add_fetched(id, &answered.request).unwrap();
     let before = earlier
-        .related_earlier_requests(follower, place, &again, &Endings::default(), false)
+        .related_earlier_requests(follower, place, &again, &Endings::default())
         .unwrap();
     let answers: Vec<bool> = before.iter().map(|ended| ended.answered).collect();
     assert_eq!(answers, [true]);

@@ -1,10 +1,10 @@
-//! Adapts the request for an order that is entered again after a retraction or its undoing. The
-//! approvers decide for themselves whether they accept the repetition (R20).
+//! Adapts the request for an order that is entered again after its answer, a retraction or an
+//! undoing. The approvers decide for themselves whether they accept the repetition (R20).
 
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey};
@@ -19,6 +19,8 @@ use crate::retractions::Retractions;
 /// and addresses, from before the latest retraction or undoing. Returns those of the former that
 /// have a result, which must not stand in for it. `key` is the pseudonym key of the request's
 /// jurisdiction.
+///
+/// An order without a period also keeps the minute of its first answer if nothing was retracted.
 pub(super) async fn adapt(
     cluster: &Cluster,
     entered: &mut Entered,
@@ -36,9 +38,15 @@ pub(super) async fn adapt(
         return Ok(Vec::new());
     }
 
-    let Some(changed_at) = Retractions::read(cluster, jurisdiction).await?.changed_at() else {
+    let changed_at = Retractions::read(cluster, jurisdiction).await?.changed_at();
+    let is_current = entered
+        .ordered
+        .as_ref()
+        .is_some_and(|scope| scope.is_current);
+    if changed_at.is_none() && !is_current {
         return Ok(Vec::new());
-    };
+    }
+
     let mut views = Vec::new();
     for summary in found {
         views.push(read_request(cluster, jurisdiction, summary.id).await?);
@@ -76,10 +84,27 @@ pub(super) fn has_later_holder(entered: &Entered, now: Timestamp) -> bool {
 fn adapt_to(
     entered: &mut Entered,
     mut views: Vec<RequestView>,
-    changed_at: Timestamp,
+    changed_at: Option<Timestamp>,
     key: &PseudonymKey,
 ) -> Vec<RequestId> {
-    views.retain(|view| view.logged_at <= changed_at);
+    let subjects: Vec<SubjectPseudonym> = entered
+        .request
+        .scope
+        .iter()
+        .map(|line| line.subject)
+        .collect();
+    let is_outdated = |view: &RequestView| Some(view.logged_at) <= changed_at;
+    let order = entered.ticket.as_ref().map(|ticket| ticket.order);
+    let is_own_answer = |view: &RequestView| {
+        !view.releases.is_empty()
+            && asks_about(view, &subjects)
+            && view
+                .case
+                .iter()
+                .any(|case| Some(case.ticket.order) == order)
+    };
+    views.retain(|view| is_outdated(view) || is_own_answer(view));
+
     let identifiers = searched_identifiers(entered, key);
     let generation = entered.request.generation;
     let searched_minute = entered
@@ -87,20 +112,20 @@ fn adapt_to(
         .as_ref()
         .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &views));
 
-    let subjects: Vec<SubjectPseudonym> = entered
-        .request
-        .scope
-        .iter()
-        .map(|line| line.subject)
-        .collect();
     views.retain(|view| asks_about(view, &subjects));
     let repeated: Vec<RequestId> = views
         .iter()
-        .filter(|view| has_result(view))
+        .filter(|view| is_outdated(view) && has_result(view))
         .map(|view| view.id)
         .collect();
     let first_minute = first_minute(entered, &views).or(searched_minute);
-    if repeated.is_empty() && first_minute.is_none() {
+    let follows_change = searched_minute.is_some() || views.iter().any(is_outdated);
+    let is_moved = |minute: Minute| {
+        let is_other =
+            |line: &ScopeLine| line.categories == [Category::Phone] && line.from != minute;
+        follows_change || entered.request.scope.iter().any(is_other)
+    };
+    if repeated.is_empty() && !first_minute.is_some_and(is_moved) {
         return repeated;
     }
 
@@ -116,6 +141,7 @@ fn adapt_to(
 
     // The desk derives the salt from its call, so the same call would otherwise give the same
     // request. A retry of the repetition still does.
+    let changed_at = changed_at.unwrap_or_default();
     request.salt = sha256(&[&request.salt[..], &changed_at.0.to_be_bytes()].concat()).0;
 
     // The salt has lost its mark of the pseudonym keys, and an earlier minute can need fewer of
@@ -208,11 +234,12 @@ fn is_answered(view: &RequestView, generation: u32) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::case::{Awaited, CaseView};
     use bailiwick_envelope::schedule::DAY;
+    use bailiwick_envelope::ticket::OrderTicket;
     use bailiwick_policy::Policy;
     use bailiwick_testkit::requests::in_review;
-    use bailiwick_types::{Role, Slot};
+    use bailiwick_types::{Digest, Role, Slot};
 
     use super::*;
     use crate::entry::Entry;
@@ -259,7 +286,7 @@ mod tests {
         for state in [RequestState::Delivered, RequestState::NoData] {
             let first = logged(&entered_on(0), 0, state);
             let mut again = entered_on(2);
-            let repeated = adapt_to(&mut again, vec![first.clone()], day(1), &key());
+            let repeated = adapt_to(&mut again, vec![first.clone()], Some(day(1)), &key());
             assert_eq!(repeated, [first.id]);
             assert_eq!(again.request.scope, first.request.scope);
             assert_ne!(again.request.id(), first.id);
@@ -267,7 +294,10 @@ mod tests {
             // A retry finds the repetition too, and must give the same request.
             let views = vec![first.clone(), logged(&again, 2, state)];
             let mut retry = entered_on(3);
-            assert_eq!(adapt_to(&mut retry, views, day(1), &key()), [first.id]);
+            assert_eq!(
+                adapt_to(&mut retry, views, Some(day(1)), &key()),
+                [first.id]
+            );
             assert_eq!(retry.request.id(), again.request.id());
         }
     }
@@ -301,7 +331,7 @@ mod tests {
             let mut again = entered_on(3);
             again.document.accounts = vec![NUMBER.to_owned()];
             again.ordered.as_mut().expect("a scope").from = day(issued_on);
-            adapt_to(&mut again, views, day(2), &key());
+            adapt_to(&mut again, views, Some(day(2)), &key());
 
             let expected = entered_on(opened_on).request.scope;
             assert_eq!(again.request.scope, expected, "{row}");
@@ -312,13 +342,47 @@ mod tests {
     fn an_open_request_stands_and_a_later_one_changes_nothing() {
         let open = logged(&entered_on(0), 0, RequestState::InReview);
         let mut again = entered_on(2);
-        assert_eq!(adapt_to(&mut again, vec![open.clone()], day(1), &key()), []);
+        assert_eq!(
+            adapt_to(&mut again, vec![open.clone()], Some(day(1)), &key()),
+            []
+        );
         assert_eq!(again.request, entered_on(2).request);
 
         let later = logged(&entered_on(2), 2, RequestState::Delivered);
         let mut again = entered_on(3);
-        assert_eq!(adapt_to(&mut again, vec![later], day(1), &key()), []);
+        assert_eq!(adapt_to(&mut again, vec![later], Some(day(1)), &key()), []);
         assert_eq!(again.request, entered_on(3).request);
+    }
+
+    #[test]
+    fn an_answered_order_keeps_its_minute_without_a_retraction() {
+        let first = entered_on(0);
+        let ticket = first.ticket.clone().expect("an order");
+        let other = OrderTicket {
+            order: Digest([9; 32]),
+            ..ticket.clone()
+        };
+
+        for (ticket, state, opened_on) in [
+            (&ticket, RequestState::Delivered, 0),
+            (&ticket, RequestState::InReview, 2),
+            (&other, RequestState::Delivered, 2),
+        ] {
+            let mut view = logged(&first, 0, state);
+            view.case = Some(CaseView {
+                ticket: ticket.clone(),
+                terms: None,
+                assessments: Vec::new(),
+                statements: Vec::new(),
+                panel: Vec::new(),
+                decide_by: None,
+            });
+
+            let mut again = entered_on(2);
+            assert_eq!(adapt_to(&mut again, vec![view], None, &key()), []);
+            let expected = entered_on(opened_on).request.scope;
+            assert_eq!(again.request.scope, expected, "{state}");
+        }
     }
 
     #[test]

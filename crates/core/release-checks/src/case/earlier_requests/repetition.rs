@@ -14,7 +14,7 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_types::{Minute, RequestId, SubjectPseudonym};
 
-use super::{EarlierRequest, EarlierRequests, requests_logged_before};
+use super::{EarlierRequest, EarlierRequests, has_same_order, requests_logged_before};
 use crate::checks::SignedRetractions;
 use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
@@ -39,12 +39,13 @@ impl EarlierRequests {
         self.undoings.extend(signed.undone_ids());
     }
 
-    /// Returns the minutes for which the order of `request` has asked for the current phone number
-    /// before a retraction, and with a result. Returns `None` while such a request may be unread.
+    /// Returns the minutes for which the order of `request` has had the current phone number
+    /// released or denied, or has had any result before a retraction. Returns `None` while such a
+    /// request may be unread.
     ///
     /// A repeated search can find people who have no such request. The minutes are then those in
     /// which the order's searches for one of the `identifiers` were logged.
-    pub(crate) fn minutes_before_retraction(
+    pub(crate) fn answered_minutes(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
@@ -57,9 +58,13 @@ impl EarlierRequests {
             return Some(minutes);
         }
 
+        let own_id = request.id();
         let mut searched = BTreeSet::new();
         for (id, history) in requests_logged_before(follower, place) {
-            if self.retraction_between(follower, id, place).is_none() {
+            let is_answered = history.is_some_and(|history| is_released(history, place))
+                && has_same_order(follower, id, own_id);
+            let is_retracted = self.retraction_between(follower, id, place).is_some();
+            if !is_answered && !is_retracted {
                 continue;
             }
 
@@ -74,7 +79,8 @@ impl EarlierRequests {
                 let mut subjects = earlier.scope.iter().map(|line| line.subject);
                 if earlier.is_repeated_by(request) {
                     minutes.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
-                } else if self.is_search(id)
+                } else if is_retracted
+                    && self.is_search(id)
                     && earlier.forum == request.forum
                     && earlier.is_of_case(request)
                     && subjects.any(|subject| identifiers.contains(&subject))
@@ -127,15 +133,19 @@ fn refused_at(history: &RequestHistory) -> Option<LeafPlace> {
     history.refusal().map(|(_, place)| place)
 }
 
-/// Returns whether, before `place`, a request was released, or had no records and was not stopped.
-fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
-    let is_released = history
+/// Returns whether, before `place`, an approver has released a request, or cleared its denial.
+fn is_released(history: &RequestHistory, place: LeafPlace) -> bool {
+    history
         .releases()
         .iter()
-        .any(|release| release.place.index < place.index);
+        .any(|release| release.place.index < place.index)
+}
+
+/// Returns whether, before `place`, a request was released, or had no records and was not stopped.
+fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
     let is_ended = [refused_at(history), history.recall()]
         .into_iter()
         .flatten()
         .any(|end| end.index < place.index);
-    is_released || (history.has_selected_nothing() && !is_ended)
+    is_released(history, place) || (history.has_selected_nothing() && !is_ended)
 }

@@ -128,7 +128,6 @@ fn a_forgotten_request_stops_no_later_order() {
             place,
             &again,
             &Endings::default(),
-            false,
         )?;
         Some(related.len())
     };
@@ -183,7 +182,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
-            .related_earlier_requests(follower, place, &again, &Endings::default(), false)
+            .related_earlier_requests(follower, place, &again, &Endings::default())
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)

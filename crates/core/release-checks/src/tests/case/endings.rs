@@ -252,24 +252,6 @@ fn an_ended_order_for_the_current_number_opens_no_later_minute() {
 }
 
 #[test]
-fn an_answered_order_for_the_current_number_opens_no_later_minute() {
-    for (is_same_order, expected) in [(true, Some(Reason::AnsweredBefore)), (false, None)] {
-        let mut story = Story::new();
-        let filing = for_current_number(&mut story, 1, NOON, NOON);
-        enter_with_result(&mut story, filing, true);
-
-        let late = NOON.plus(5 * HOUR);
-        story.world.now = late;
-        let mut filing = for_current_number(&mut story, 2, late, late);
-        if !is_same_order {
-            filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
-        }
-        let again = story.submit_filing(filing);
-        assert_eq!(refusal(&mut story, &again), expected, "{is_same_order}");
-    }
-}
-
-#[test]
 fn no_request_follows_a_withdrawn_search_unnoticed() {
     for is_typed_again in [false, true] {
         let mut story = search::story();

@@ -391,7 +391,8 @@ fn an_order_without_a_period_keeps_its_first_time() {
         (NOON, true, late, late, false),
         (NOON, true, NOON, late, false),
         (NOON, true, early, early, false),
-        (NOON, false, NOON, NOON, false),
+        (NOON, false, late, late, false),
+        (NOON, false, NOON, late, false),
         (early, true, early, early, false),
         (early, true, late, late, true),
     ] {
@@ -411,6 +412,23 @@ fn an_order_without_a_period_keeps_its_first_time() {
             assert_eq!(story.case_refusal(&again), beyond, "{first} {from} {last}");
         }
     }
+}
+
+#[test]
+fn only_a_new_order_opens_a_later_number() {
+    let mut story = Story::new();
+    let answered = enter_for_current_number(&mut story, 1, NOON, NOON);
+    log_release(&mut story, &answered);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let again = enter_for_current_number(&mut story, 2, NOON, NOON);
+    assert!(!is_repetition(&mut story, &again));
+
+    let mut filing = for_current_number(&mut story, 3, late, late);
+    filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
+    let new_order = story.submit_filing(filing);
+    assert_eq!(story.assess(&new_order), AssessedDisposition::Review);
 }
 
 /// Attack: a vault withholds the first request, so that the approver cannot know its minute.
