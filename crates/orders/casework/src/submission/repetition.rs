@@ -236,8 +236,9 @@ fn is_answered(view: &RequestView, generation: u32) -> bool {
 mod tests {
     use bailiwick_envelope::case::{Awaited, CaseView};
     use bailiwick_envelope::schedule::DAY;
-    use bailiwick_envelope::ticket::OrderTicket;
+    use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
     use bailiwick_policy::Policy;
+    use bailiwick_testkit::parties::name;
     use bailiwick_testkit::requests::in_review;
     use bailiwick_types::{Digest, Role, Slot};
 
@@ -357,20 +358,24 @@ mod tests {
     #[test]
     fn an_answered_order_keeps_its_minute_without_a_retraction() {
         let first = entered_on(0);
-        let ticket = first.ticket.clone().expect("an order");
-        let other = OrderTicket {
-            order: Digest([9; 32]),
-            ..ticket.clone()
+        let ticket = |order| OrderTicket {
+            forum: first.request.forum,
+            instrument: name("order"),
+            authority: first.request.authority.clone(),
+            officer: name("officer"),
+            order: Digest([order; 32]),
+            priority: TicketPriority::Routine,
+            signature: None,
         };
 
-        for (ticket, state, opened_on) in [
-            (&ticket, RequestState::Delivered, 0),
-            (&ticket, RequestState::InReview, 2),
-            (&other, RequestState::Delivered, 2),
+        for (order, state, opened_on) in [
+            (1, RequestState::Delivered, 0),
+            (1, RequestState::InReview, 2),
+            (2, RequestState::Delivered, 2),
         ] {
             let mut view = logged(&first, 0, state);
             view.case = Some(CaseView {
-                ticket: ticket.clone(),
+                ticket: ticket(order),
                 terms: None,
                 assessments: Vec::new(),
                 statements: Vec::new(),
@@ -379,6 +384,7 @@ mod tests {
             });
 
             let mut again = entered_on(2);
+            again.ticket = Some(ticket(1));
             assert_eq!(adapt_to(&mut again, vec![view], None, &key()), []);
             let expected = entered_on(opened_on).request.scope;
             assert_eq!(again.request.scope, expected, "{state}");

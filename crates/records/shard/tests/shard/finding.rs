@@ -56,6 +56,7 @@ fn deliver(world: &mut World, request: RequestId) {
 #[test]
 fn an_ended_request_takes_its_case_number_but_no_file() {
     let mut world = filled();
+    world.adopt();
     let request = entered(&mut world, 1, "412 Js 3345/26");
     deliver(&mut world, request);
 

@@ -426,7 +426,7 @@ fn only_a_new_order_opens_a_later_number() {
     assert!(!is_repetition(&mut story, &again));
 
     let mut filing = for_current_number(&mut story, 3, late, late);
-    filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
+    filing.order = filing.order.replace("sold phones", "sold tickets");
     let new_order = story.submit_filing(filing);
     assert_eq!(story.assess(&new_order), AssessedDisposition::Review);
 }
