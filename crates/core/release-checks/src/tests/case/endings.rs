@@ -20,6 +20,7 @@ use super::repetitions::{
 };
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, Story, about_order, revocation};
+use crate::case::CaseRefusal;
 use crate::checks::ReleaseLoggedRefusal;
 use crate::earlier_requests::EarlierRequests;
 use crate::refusal::ReleaseRefusal;
@@ -245,7 +246,13 @@ fn an_ended_order_for_the_current_number_opens_no_later_minute() {
 
             let late = NOON.plus(5 * HOUR);
             story.world.now = late;
-            let again = enter_for_current_number(&mut story, 2, late, late);
+            let mut again = enter_for_current_number(&mut story, 2, late, late);
+            if has_records {
+                // An answered order keeps its minute, and is refused for that one too.
+                let beyond = CaseRefusal::Beyond("scope.window");
+                assert_eq!(story.case_refusal(&again), beyond);
+                again = enter_for_current_number(&mut story, 3, NOON, NOON);
+            }
             assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
         }
     }
