@@ -137,24 +137,24 @@ def check_confirmation(office: Office, account: str) -> str:
     return hold
 
 
-def type_in(office: Office, reference: str, account: str, offence: str) -> tuple[str, Page]:
+def type_in(office: Office, reference: str, account: str, offence: dict[str, str]) -> tuple[str, Page]:
     """Types an order in, and returns its case and the page on which the clerk enters it."""
     case, page = arrive_on_paper(office, reference, {"authority": PROSECUTOR, "priority": "routine"})
     typed = typed_order(reference, account) | {"issued_at": days_ago(0)[:19], "zone": "", "scope.purpose": "identify"}
-    typed |= {"offence.label": "spread lies about a neighbour", "offence.code": offence}
+    typed |= {"offence.label": "spread lies about a neighbour"} | offence
     typed |= {"subject_role": "suspect", "offence.maximum_years": "5", "terms_violation": "true"}
     return case, office.clerk.submit(page, f"/orders/{case}", typed)
 
 
 def enter(office: Office, reference: str, account: str) -> tuple[str, str]:
     """Enters an order about defamation, which must go before the rights panel, and returns its case and its request."""
-    case, page = type_in(office, reference, account, "defamation")
+    case, page = type_in(office, reference, account, {"offence.code": "defamation"})
     return case, enter_typed(office, case, page)
 
 
 def check_number_of_refused_case(office: Office) -> None:
     """A reviewer sees the case's number, although a rule has refused the order at once."""
-    case, page = type_in(office, "rare-25", "preserved", "apostasy")
+    case, page = type_in(office, "rare-25", "preserved", {"offence.code": "apostasy", "case_type": "other"})
     office.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
     [request] = office.services.ask(f"/v1/arrivals/{case}/case")["requests"]
     wait_for("the refusal", lambda: office.read_request(request["id"])["state"] == "refused")
