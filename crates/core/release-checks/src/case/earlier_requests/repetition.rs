@@ -1,6 +1,6 @@
 //! Decides which earlier requests an authority may repeat because a retraction has taken effect or
 //! was undone since their entry. That depends neither on the retraction's accounts nor on any
-//! record.
+//! record. Also finds the minute that an order without a period keeps once it has been answered.
 //!
 //! # Security
 //! The log's markers are not signed, so one counts only if a reviewer of each committee has signed
