@@ -12,6 +12,7 @@
 use std::cell::Cell;
 use std::ffi::{CStr, c_int, c_long, c_void};
 use std::mem::transmute;
+use std::time::Duration;
 
 /// The start time of the simulated clocks in nanoseconds: 2027-01-15T08:00:00Z.
 const BEGINNING_NS: u64 = 1_800_000_000_000_000_000;
@@ -37,6 +38,17 @@ pub(super) fn make_up(seed: u64) {
         random: seed,
         now_ns: BEGINNING_NS,
     }));
+}
+
+/// Returns the processor time that this process has used. Call it outside a simulation thread.
+pub(super) fn processor_time() -> Duration {
+    let mut time = libc::timespec {
+        tv_sec: 0,
+        tv_nsec: 0,
+    };
+    // SAFETY: `time` is valid for a write.
+    unsafe { clock_gettime(libc::CLOCK_PROCESS_CPUTIME_ID, &raw mut time) };
+    Duration::new(time.tv_sec as u64, time.tv_nsec as u32)
 }
 
 /// Looks up the C library's original function of this name.

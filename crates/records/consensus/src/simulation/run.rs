@@ -28,9 +28,11 @@ const PRINT_EVENTS_VARIABLE: &str = "BAILIWICK_TOLD";
 const DEFAULT_SEEDS: u64 = 200;
 /// The name of the test that runs a single seed.
 const SINGLE_SEED_TEST: &str = "simulation::run::a_seed_holds";
-/// A seed that runs longer than this is considered hung. A run normally takes a second or two, or
-/// more on a busy machine.
+/// A seed hangs if it takes this much processor time, or if it takes next to none for this long. A
+/// run normally takes a few seconds.
 const SEED_TIMEOUT: Duration = Duration::from_mins(5);
+/// More than the watchdog itself needs for one look.
+const LEAST_PROGRESS: Duration = Duration::from_millis(10);
 /// The prefix of the output line with a run's statistics.
 const REPORT: &str = "simulated: ";
 
@@ -68,12 +70,19 @@ fn identity() -> Arc<TlsIdentity> {
     TlsIdentity::load(files, "test.example".parse().unwrap()).unwrap()
 }
 
-/// Starts a watchdog that ends this process if the seed hangs.
+/// Starts a watchdog that ends this process if the seed hangs. It counts processor time, because a
+/// test with a low priority can wait for minutes on a busy machine.
 fn watch(seed: u64) {
     std::thread::spawn(move || {
-        std::thread::sleep(SEED_TIMEOUT);
-        eprintln!("seed {seed} hangs");
-        std::process::exit(2);
+        loop {
+            let before = environment::processor_time();
+            std::thread::sleep(SEED_TIMEOUT);
+            let used = environment::processor_time();
+            if used > SEED_TIMEOUT || used < before + LEAST_PROGRESS {
+                eprintln!("seed {seed} hangs after {used:?} of processor time");
+                std::process::exit(2);
+            }
+        }
     });
 }
 
@@ -260,8 +269,9 @@ fn all_seeds_hold() {
 
         if !output.status.success() {
             let [events, errors] = [output.stdout, output.stderr];
-            let text = String::from_utf8_lossy(&[events, errors].concat()).into_owned();
-            println!("==== seed {seed}{text}");
+            // The cause comes first, because a report may cut the long list of events.
+            let text = String::from_utf8_lossy(&[errors, events].concat()).into_owned();
+            println!("==== seed {seed}\n{text}");
             lock(&failed).push(seed);
         }
 
