@@ -265,6 +265,8 @@ pub struct CaseFacts {
     pub unsigned_emergencies_today: u32,
     /// The members of the rights panel whose signed approval of this request was verified.
     pub panel: Vec<Name>,
+    /// Whether a reviewer has decided on the request before an ending that concerns it.
+    pub is_decided_before_ending: bool,
     /// The rights panel's first refusal of an earlier request about one of the subjects, if any.
     pub panel_refusal: Option<PanelRefusal>,
     /// Whether the request is its order's lead, and another jurisdiction's policy demands the

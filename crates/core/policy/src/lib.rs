@@ -29,6 +29,7 @@ pub mod facts;
 pub mod findings;
 #[cfg(feature = "full")]
 pub mod intake_note;
+mod kept_minutes;
 pub mod last_address;
 pub mod law;
 #[cfg(feature = "full")]
@@ -65,6 +66,7 @@ pub use deadline::Deadlines;
 pub use evaluation::{Disposition, Evaluation, Finding, evaluate, evaluate_beside};
 pub use facts::{DecisionFact, InclusionFact, PolicyPins, RecipientFact, RequestFacts, Stage};
 pub use findings::IntakeFindings;
+pub use kept_minutes::KeptMinutes;
 pub use law::Law;
 pub use measurement::Measurement;
 pub use order::{Order, OrderRefusal};

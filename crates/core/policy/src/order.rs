@@ -148,8 +148,7 @@ impl OrderScope {
         let (latest, _) = self.window_at(logged_at.plus(CURRENT_NUMBER_SLACK));
         lines
             .iter()
-            .filter(|line| line.categories == [Category::Phone])
-            .filter(|line| line.to.0.saturating_sub(line.from.0) == 1)
+            .filter(|line| line.categories.contains(&Category::Phone))
             .map(|line| line.from)
             .find(|minute| (earliest.minute()..=latest.minute()).contains(minute))
     }

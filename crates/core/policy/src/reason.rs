@@ -65,6 +65,8 @@ words! {
         OtherOrderEnded = "earlier: an order in this case has ended; does this one still stand?",
         EndingCleared = "earlier: an order in this case has ended, and the rights panel has let this one go on; does it still stand?",
         EndedAfterEntry = "earlier: an order in this case has ended, and the rights panel has not seen that; if this is another one, recall this request and enter it again",
+        EndingForReviewers = "earlier: an order in this case has ended, and there is no rights panel; does this one still stand?",
+        EndedAfterApproval = "earlier: an order in this case has ended since a reviewer decided; if this is another one, recall this request and enter it again",
         AskedElsewhere = "earlier: the same order or subject was asked elsewhere",
         LastAddressAskedBefore = "earlier: the last address of the same subject was asked for before",
         RepeatedAfterRetraction = "earlier: the same case and scope were entered before a retraction or its undoing",

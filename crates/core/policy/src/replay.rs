@@ -444,6 +444,7 @@ impl FindingsEntry {
             validate_by,
             unsigned_emergencies_today: 0,
             panel: self.panel,
+            is_decided_before_ending: false,
             panel_refusal: None,
             needs_panel_elsewhere: false,
         })

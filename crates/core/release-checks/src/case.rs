@@ -20,7 +20,6 @@ pub mod subjects;
 mod unsigned_emergencies;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -45,7 +44,9 @@ use bailiwick_policy::{
     Register,
 };
 use bailiwick_types::seal::{Revocation, SealFailure};
-use bailiwick_types::{Category, Minute, Name, RequestId, SelectionId, Timestamp};
+use bailiwick_types::{
+    Category, Minute, Name, RequestId, SelectionId, SubjectPseudonym, Timestamp,
+};
 
 use crate::case::received_files::ReceivedFiles;
 pub use crate::case::received_files::SealFinder;
@@ -337,12 +338,12 @@ fn check_names(
     }
 }
 
-/// Returns the order's period for the request that was logged at `place`, rounded outward to whole
-/// minutes. The end is exclusive.
+/// Returns the order's period for each subject of the request that was logged at `place`, rounded
+/// outward to whole minutes. The end is exclusive.
 ///
-/// An order without a period asks for the current phone number, so the window begins at about the
+/// An order without a period asks for the current phone number, so the window lies around the
 /// request's log time. An earlier one would also select numbers that have been replaced. If such an
-/// order is entered again after its answer, the window is the minute of that answer.
+/// order is entered again beside an open or answered request, the window is that request's minute.
 ///
 /// # Security
 /// That minute is unknown while an earlier request is unread. Rule R15 then fails for any
@@ -353,24 +354,24 @@ fn allowed_window(
     subjects: &SubjectsConfirmed,
     place: LeafPlace,
     sources: &CaseSources<'_>,
-) -> Range<Minute> {
+) -> impl Fn(SubjectPseudonym) -> (Minute, Minute) {
     let scope = &order.scope;
-    let (start, end) = scope.minutes();
-    let earlier = sources.earlier;
     let identifiers = subjects.identifiers();
-    let Some(minutes) =
-        earlier.answered_minutes(sources.follower, place, request, scope, identifiers)
-    else {
-        return start..end;
-    };
+    let earlier = sources.earlier;
+    let kept = earlier.kept_minutes(sources.follower, place, request, scope, identifiers);
+    let (earliest, _) = scope.window_at(place.logged_at.minus(CURRENT_NUMBER_SLACK));
+    let (_, latest) = scope.window_at(place.logged_at.plus(CURRENT_NUMBER_SLACK));
 
-    match minutes.first() {
-        // Somebody who got the number only later had another one then, which the order does not mean.
-        Some(first) if subjects.has_holder_after(*first) => *first..*first,
-        Some(first) => *first..Minute(first.0.saturating_add(1)),
-        None => {
-            let (earliest, _) = scope.window_at(place.logged_at.minus(CURRENT_NUMBER_SLACK));
-            earliest.minute()..end
+    move |subject| {
+        let Some(kept) = &kept else {
+            return scope.minutes();
+        };
+        match kept.first().zip(kept.of(subject)) {
+            // Somebody who got the number only later had another one then, which the order does not
+            // mean.
+            Some((first, _)) if subjects.has_holder_after(first) => (first, first),
+            Some((_, minute)) => (minute, Minute(minute.0.saturating_add(1))),
+            None => Minute::around(earliest, latest),
         }
     }
 }
@@ -386,7 +387,7 @@ fn check_scope(
     order: &Order,
     request: &DisclosureRequest,
     subjects: &SubjectsConfirmed,
-    allowed: Range<Minute>,
+    allowed: impl Fn(SubjectPseudonym) -> (Minute, Minute),
 ) -> Result<(), CaseRefusal> {
     let order_scope = &order.scope;
     let accounts = &subjects.document().accounts;
@@ -417,7 +418,7 @@ fn check_scope(
         }
 
         if !subjects.is_matched_logins(line) {
-            return !covers((allowed.start, allowed.end));
+            return !covers(allowed(line.subject));
         }
 
         !order_scope.covers_logins(line.from, line.to)
@@ -517,6 +518,7 @@ impl CaseAssembly<'_> {
             unsigned_emergencies_today: authority
                 .map_or(0, |entry| self.unsigned_emergencies_today(entry)),
             panel: self.clearing_panel_members(&endings),
+            is_decided_before_ending: self.is_decided_before(&endings),
             panel_refusal: self.panel_refusal(subjects),
             order,
         })
@@ -1053,6 +1055,17 @@ impl CaseAssembly<'_> {
                 .any(|(statement, _)| validates(statement))
     }
 
+    /// Returns whether a reviewer has decided on the request before one of the `endings`.
+    fn is_decided_before(&self, endings: &Endings) -> bool {
+        let history = self.sources.follower.facts().request(self.request.id());
+        history
+            .into_iter()
+            .flat_map(|history| history.decisions())
+            .any(|decision| {
+                !endings.are_before(decision.place, decision.approval.statement.decided_at)
+            })
+    }
+
     /// Returns the rights panel members in the approver's trust file who cleared this request and
     /// selection. A member who has also refused it is left out, and so is a consent from before
     /// one of the `endings`.
@@ -1063,7 +1076,7 @@ impl CaseAssembly<'_> {
             .iter()
             .filter(|(vote, _)| vote.selection == self.selection)
             .filter(|(vote, place)| {
-                vote.decision != Decision::Approve || endings.are_before(*place)
+                vote.decision != Decision::Approve || endings.are_before(*place, vote.at)
             })
             .map(|(vote, _)| vote);
         consenting_members(self.sources.trust, votes)

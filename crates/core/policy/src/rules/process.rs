@@ -23,7 +23,7 @@ use crate::vocabulary::Party;
 /// |---|---|
 /// | an ending of this order, or an objection to it that the request repeats | refused |
 /// | open or answered requests for this case and scope, and no retraction since | duplicate |
-/// | any other ending in this case since the order was issued | rights panel |
+/// | any other ending in this case since the order was issued | rights panel, if the policy has one |
 /// | any other request for these documents or subjects | reviewers |
 pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
@@ -46,9 +46,16 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     };
 
     let asked: Vec<&ScopeLine> = request.scope.iter().collect();
+
+    // An order without a period asks for the same in every minute.
+    let is_asked_again = |line: &ScopeLine| {
+        let is_alike =
+            |own: &&ScopeLine| own.subject == line.subject && own.categories == line.categories;
+        is_covered(line, &asked) || (case.order.scope.is_current && asked.iter().any(is_alike))
+    };
     let ends_request = |previous: &EarlierFact| match previous.ending {
         Some(Ending::SameOrder) => true,
-        Some(Ending::Objection) => previous.scope.iter().all(|line| is_covered(line, &asked)),
+        Some(Ending::Objection) => previous.scope.iter().all(is_asked_again),
         Some(Ending::SameCase) | None => false,
     };
     if earlier.iter().any(ends_request) {
@@ -63,16 +70,19 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
 
-    // Only a person can tell an ended order that was typed again from one that replaces it, so the
-    // panel is asked.
+    // Only a person who knows of the ending can tell an ended order that was typed again from one
+    // that replaces it.
     if earlier.iter().any(|previous| previous.ending.is_some()) {
-        return match context.facts.stage {
+        let has_panel = context.policy.quorum().rights_panel.is_some();
+        let code = Code::InsufficientInformation;
+        return match (has_panel, context.facts.stage) {
             _ if context.panel_cleared() => context.reviewed(Reason::EndingCleared, evidence),
-            Stage::Intake => needs_human(Reason::OtherOrderEnded, evidence),
-            Stage::Release => {
-                let code = Code::InsufficientInformation;
-                failed(code, Reason::EndedAfterEntry, evidence)
+            (true, Stage::Intake) => needs_human(Reason::OtherOrderEnded, evidence),
+            (true, Stage::Release) => failed(code, Reason::EndedAfterEntry, evidence),
+            (false, _) if case.is_decided_before_ending => {
+                failed(code, Reason::EndedAfterApproval, evidence)
             }
+            (false, _) => context.reviewed(Reason::EndingForReviewers, evidence),
         };
     }
 

@@ -446,6 +446,7 @@ fn case(
         validate_by: None,
         unsigned_emergencies_today: 0,
         panel: Vec::new(),
+        is_decided_before_ending: false,
         panel_refusal: None,
         needs_panel_elsewhere: false,
         order,

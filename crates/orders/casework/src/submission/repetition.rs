@@ -6,6 +6,7 @@ use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_envelope::sha256;
+use bailiwick_policy::KeptMinutes;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Category, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp};
@@ -20,7 +21,7 @@ use crate::retractions::Retractions;
 /// have a result, which must not stand in for it. `key` is the pseudonym key of the request's
 /// jurisdiction.
 ///
-/// An order without a period also keeps the minute of its first answer if nothing was retracted.
+/// An order without a period also keeps the minute of its open or answered requests.
 pub(super) async fn adapt(
     cluster: &Cluster,
     entered: &mut Entered,
@@ -94,16 +95,13 @@ fn adapt_to(
         .map(|line| line.subject)
         .collect();
     let is_outdated = |view: &RequestView| Some(view.logged_at) <= changed_at;
-    let order = entered.ticket.as_ref().map(|ticket| ticket.order);
-    let is_own_answer = |view: &RequestView| {
-        !view.releases.is_empty()
-            && asks_about(view, &subjects)
-            && view
-                .case
-                .iter()
-                .any(|case| Some(case.ticket.order) == order)
-    };
-    views.retain(|view| is_outdated(view) || is_own_answer(view));
+    views.sort_by_key(|view| view.logged_at);
+    let binding: Vec<ScopeLine> = views
+        .iter()
+        .filter(|view| binds(entered, view, is_outdated(view)))
+        .flat_map(|view| view.request.scope.clone())
+        .collect();
+    views.retain(is_outdated);
 
     let identifiers = searched_identifiers(entered, key);
     let generation = entered.request.generation;
@@ -111,31 +109,31 @@ fn adapt_to(
         .ordered
         .as_ref()
         .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &views));
+    let kept = KeptMinutes::new(&entered.request.scope, &binding, searched_minute);
 
     views.retain(|view| asks_about(view, &subjects));
     let repeated: Vec<RequestId> = views
         .iter()
-        .filter(|view| is_outdated(view) && has_result(view))
+        .filter(|view| has_result(view))
         .map(|view| view.id)
         .collect();
-    let first_minute = first_minute(entered, &views).or(searched_minute);
-    let follows_change = searched_minute.is_some() || views.iter().any(is_outdated);
-    let is_moved = |minute: Minute| {
-        let is_other =
-            |line: &ScopeLine| line.categories == [Category::Phone] && line.from != minute;
-        follows_change || entered.request.scope.iter().any(is_other)
-    };
-    if repeated.is_empty() && !first_minute.is_some_and(is_moved) {
-        return repeated;
-    }
 
     let request = &mut entered.request;
-    if let Some(minute) = first_minute {
-        for line in &mut request.scope {
-            if line.categories == [Category::Phone] {
-                (line.from, line.to) = (minute, Minute(minute.0.saturating_add(1)));
-            }
+    let scope_before = request.scope.clone();
+    for line in &mut request.scope {
+        if line.categories == [Category::Phone]
+            && let Some(minute) = kept.of(line.subject)
+        {
+            (line.from, line.to) = (minute, Minute(minute.0.saturating_add(1)));
         }
+    }
+
+    let follows_change = searched_minute.is_some() || !views.is_empty();
+    let is_moved = kept.first().is_some() && (follows_change || request.scope != scope_before);
+    if repeated.is_empty() && !is_moved {
+        return repeated;
+    }
+    if let Some(minute) = kept.first() {
         entered.limits.add_number_at(minute.start());
     }
 
@@ -157,19 +155,31 @@ fn adapt_to(
     repeated
 }
 
-/// Returns the minute for which an order without a period was first answered, if that was among the
-/// `earlier` requests.
-fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
-    if entered.request.purpose == Purpose::Search {
-        return None;
-    }
+/// Returns whether the earlier request `view` fixes the minute of an order without a period. It does
+/// if it has the same order and is open or answered, or had a result before a retraction.
+fn binds(entered: &Entered, view: &RequestView, is_outdated: bool) -> bool {
+    let request = &entered.request;
+    let is_search = [request.purpose, view.request.purpose].contains(&Purpose::Search);
+    let Some(ordered) = entered
+        .ordered
+        .as_ref()
+        .filter(|ordered| ordered.is_current && !is_search)
+    else {
+        return false;
+    };
 
-    let ordered = entered.ordered.as_ref()?;
-    earlier
-        .iter()
-        .filter(|view| is_answered(view, entered.request.generation))
-        .filter_map(|view| ordered.current_minute(&view.request.scope, view.logged_at))
-        .min()
+    let order = entered.ticket.as_ref().map(|ticket| ticket.order);
+    let is_same_order =
+        order.is_some() && view.case.as_ref().map(|case| case.ticket.order) == order;
+    let may_answer = !view.releases.is_empty()
+        || view.state == RequestState::NoData
+        || (view.state.is_open() && request.generation <= view.request.generation);
+    let had_result = is_outdated
+        && is_answered(view, request.generation)
+        && ordered
+            .current_minute(&view.request.scope, view.logged_at)
+            .is_some();
+    had_result || (is_same_order && may_answer)
 }
 
 /// Returns the minute of the first search of an order without a period, among the `earlier`
@@ -356,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answered_order_keeps_its_minute_without_a_retraction() {
+    fn an_open_or_answered_order_keeps_its_minute_without_a_retraction() {
         let first = entered_on(0);
         let ticket = |order| OrderTicket {
             forum: first.request.forum,
@@ -370,7 +380,10 @@ mod tests {
 
         for (order, state, opened_on) in [
             (1, RequestState::Delivered, 0),
-            (1, RequestState::InReview, 2),
+            (1, RequestState::InReview, 0),
+            (1, RequestState::NoData, 0),
+            (1, RequestState::Lapsed, 2),
+            (1, RequestState::Withdrawn, 2),
             (2, RequestState::Delivered, 2),
         ] {
             let mut view = logged(&first, 0, state);

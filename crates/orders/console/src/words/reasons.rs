@@ -92,6 +92,8 @@ fn texts_of(reason: Reason) -> Text {
         Reason::OtherOrderEnded => OTHER_ORDER_ENDED,
         Reason::EndingCleared => ENDING_CLEARED,
         Reason::EndedAfterEntry => ENDED_AFTER_ENTRY,
+        Reason::EndingForReviewers => ENDING_FOR_REVIEWERS,
+        Reason::EndedAfterApproval => ENDED_AFTER_APPROVAL,
         Reason::AskedElsewhere => ASKED_ELSEWHERE,
         Reason::LastAddressAskedBefore => LAST_ADDRESS_ASKED_BEFORE,
         Reason::RepeatedAfterRetraction => REPEATED_AFTER_RETRACTION,

@@ -17,7 +17,7 @@ use bailiwick_threshold::PseudonymKey;
 use bailiwick_threshold::pseudonym::case_hash;
 use bailiwick_types::{Digest, RequestId, Timestamp};
 
-use super::revocations::is_revoked;
+use super::revocations::{CLOCK_SLACK, is_revoked};
 use super::{EarlierRequest, EarlierRequests, has_same_order, requests_logged_before};
 use crate::case::CaseSources;
 use crate::facts::LeafPlace;
@@ -160,11 +160,13 @@ impl Endings {
         deadlines.filter(|due| entered_at < *due).min()
     }
 
-    /// Returns whether the leaf at `place` came after all endings that concern the request.
-    pub(crate) fn are_before(&self, place: LeafPlace) -> bool {
+    /// Returns whether a decision was signed, and logged at `place`, after all endings that concern
+    /// the request. A vault could keep a decision back until it has logged an ending.
+    pub(crate) fn are_before(&self, place: LeafPlace, signed_at: Timestamp) -> bool {
+        let latest = place.logged_at.min(signed_at.plus(CLOCK_SLACK));
         self.places
             .iter()
-            .all(|end| end.index < place.index && end.logged_at <= place.logged_at)
+            .all(|end| end.index < place.index && end.logged_at <= latest)
     }
 }
 

@@ -1,18 +1,18 @@
 //! Decides which earlier requests an authority may repeat because a retraction has taken effect or
 //! was undone since their entry. That depends neither on the retraction's accounts nor on any
-//! record. Also finds the minute that an order without a period keeps once it has been answered.
+//! record. Also finds the one minute that an order without a period has for a subject.
 //!
 //! # Security
 //! The log's markers are not signed, so one counts only if a reviewer of each committee has signed
 //! its step. A retraction takes effect once, and is undone at most once.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::retraction::RetractionPhase;
-use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
-use bailiwick_types::{Minute, RequestId, SubjectPseudonym};
+use bailiwick_policy::{KeptMinutes, is_same_reference};
+use bailiwick_types::{Category, RequestId, SubjectPseudonym};
 
 use super::{EarlierRequest, EarlierRequests, has_same_order, requests_logged_before};
 use crate::checks::SignedRetractions;
@@ -20,12 +20,6 @@ use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
 
 impl EarlierRequest {
-    /// Returns whether `request` has the same authority and case, and one of the same subjects.
-    fn is_repeated_by(&self, request: &DisclosureRequest) -> bool {
-        let is_asked = |subject| request.scope.iter().any(|line| line.subject == subject);
-        self.is_of_case(request) && self.scope.iter().any(|line| is_asked(line.subject))
-    }
-
     fn is_of_case(&self, request: &DisclosureRequest) -> bool {
         self.authority == request.authority
             && is_same_reference(&self.reference, &request.reference)
@@ -39,32 +33,40 @@ impl EarlierRequests {
         self.undoings.extend(signed.undone_ids());
     }
 
-    /// Returns the minutes for which the order of `request` has had the current phone number
-    /// released or denied, or has had any result before a retraction. Returns `None` while such a
-    /// request may be unread.
+    /// Returns the minutes to which earlier entries bind a `request` for the current phone number.
+    /// These are the entries that have the same order, and are open or released, and those of its
+    /// case that had a result before a retraction. Returns `None` while one may be unread.
     ///
-    /// A repeated search can find people who have no such request. The minutes are then those in
-    /// which the order's searches for one of the `identifiers` were logged.
-    pub(crate) fn answered_minutes(
+    /// A repeated search can find people who have no such entry. They get the minute in which the
+    /// order's first search for one of the `identifiers` was logged.
+    ///
+    /// # Security
+    /// Anything can be entered as a request. A minute therefore counts only if the order allowed it
+    /// at the log time of some entry.
+    pub(crate) fn kept_minutes(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
         ordered: &OrderScope,
         identifiers: &BTreeSet<SubjectPseudonym>,
-    ) -> Option<BTreeSet<Minute>> {
-        let mut minutes = BTreeSet::new();
+    ) -> Option<KeptMinutes> {
         if !ordered.is_current || request.purpose == Purpose::Search {
-            return Some(minutes);
+            return Some(KeptMinutes::default());
         }
 
         let own_id = request.id();
+        let mut allowed = BTreeSet::new();
+        let mut binding = BTreeMap::new();
         let mut searched = BTreeSet::new();
         for (id, history) in requests_logged_before(follower, place) {
-            let is_answered = history.is_some_and(|history| is_released(history, place))
-                && has_same_order(follower, id, own_id);
+            let Some((history, logged)) = history.zip(history.and_then(RequestHistory::logged))
+            else {
+                continue;
+            };
+            let is_same_order = has_same_order(follower, id, own_id);
             let is_retracted = self.retraction_between(follower, id, place).is_some();
-            if !is_answered && !is_retracted {
+            if !is_same_order && !is_retracted {
                 continue;
             }
 
@@ -72,29 +74,48 @@ impl EarlierRequests {
                 None if self.forgotten.contains(&id) => continue,
                 earlier => earlier?,
             };
-            if let Some(history) = history
-                && let Some(logged) = history.logged()
-                && has_result(history, place)
-            {
+            let had_result =
+                is_retracted && has_result(history, place) && earlier.is_of_case(request);
+            if self.is_search(id) {
                 let mut subjects = earlier.scope.iter().map(|line| line.subject);
-                if earlier.is_repeated_by(request) {
-                    minutes.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
-                } else if is_retracted
-                    && self.is_search(id)
+                if had_result
                     && earlier.forum == request.forum
-                    && earlier.is_of_case(request)
                     && subjects.any(|subject| identifiers.contains(&subject))
                     && (ordered.from..ordered.to).contains(&logged.logged_at)
                 {
                     searched.insert(logged.logged_at.minute());
                 }
+                continue;
+            }
+
+            if had_result || is_same_order {
+                allowed.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
+            }
+            let may_answer = is_released(history, place) || !is_stopped(history, place);
+            if had_result || (is_same_order && may_answer) {
+                binding.insert(logged.index, &earlier.scope);
             }
         }
+        allowed.extend(&searched);
 
-        if minutes.is_empty() {
-            return Some(searched);
-        }
-        Some(minutes)
+        // Intake may have copied the minute of an entry that has ended since, or that this request
+        // replaces.
+        let is_for_present = ordered
+            .current_minute(&request.scope, place.logged_at)
+            .is_some();
+        let copied = request
+            .scope
+            .iter()
+            .filter(|line| !is_for_present && line.categories == [Category::Phone])
+            .map(|line| line.from)
+            .find(|minute| allowed.contains(minute));
+
+        let lines = binding
+            .into_values()
+            .flatten()
+            .filter(|line| allowed.contains(&line.from));
+        let otherwise = searched.first().copied().or(copied);
+        Some(KeptMinutes::new(&request.scope, lines, otherwise))
     }
 
     /// Returns the index of the first leaf between the request `earlier` and `place` with which a
@@ -129,10 +150,6 @@ impl EarlierRequests {
     }
 }
 
-fn refused_at(history: &RequestHistory) -> Option<LeafPlace> {
-    history.refusal().map(|(_, place)| place)
-}
-
 /// Returns whether, before `place`, an approver has released a request, or cleared its denial.
 fn is_released(history: &RequestHistory, place: LeafPlace) -> bool {
     history
@@ -141,11 +158,16 @@ fn is_released(history: &RequestHistory, place: LeafPlace) -> bool {
         .any(|release| release.place.index < place.index)
 }
 
-/// Returns whether, before `place`, a request was released, or had no records and was not stopped.
-fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
-    let is_ended = [refused_at(history), history.recall()]
+/// Returns whether, before `place`, a request was refused or recalled, or has lapsed.
+fn is_stopped(history: &RequestHistory, place: LeafPlace) -> bool {
+    let refused_at = history.refusal().map(|(_, place)| place);
+    [refused_at, history.recall()]
         .into_iter()
         .flatten()
-        .any(|end| end.index < place.index);
-    is_released(history, place) || (history.has_selected_nothing() && !is_ended)
+        .any(|end| end.index < place.index)
+}
+
+/// Returns whether, before `place`, a request was released, or had no records and was not stopped.
+fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
+    is_released(history, place) || (history.has_selected_nothing() && !is_stopped(history, place))
 }

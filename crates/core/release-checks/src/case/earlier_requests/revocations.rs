@@ -12,7 +12,7 @@ use crate::facts::LeafPlace;
 /// The time within which the two statements of a revocation must be signed.
 const REVOCATION_TIME: Duration = Duration::from_hours(72);
 /// How far one signer's clock may be behind another's.
-const CLOCK_SLACK: Duration = Duration::from_mins(5);
+pub(super) const CLOCK_SLACK: Duration = Duration::from_mins(5);
 
 /// Returns whether, after the `ending` of `order` at `place`, a reviewer of the legal-review
 /// committee and another reviewer or caseworker have stated that the order stands.

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
@@ -19,7 +20,7 @@ use super::repetitions::{
     type_again,
 };
 use super::search::{self, NUMBER};
-use super::story::{Filing, HOUR, ORDER, Story, about_order, revocation};
+use super::story::{Filing, HOUR, ORDER, POLICY, Story, about_order, revocation};
 use crate::case::CaseRefusal;
 use crate::checks::ReleaseLoggedRefusal;
 use crate::earlier_requests::EarlierRequests;
@@ -246,16 +247,55 @@ fn an_ended_order_for_the_current_number_opens_no_later_minute() {
 
             let late = NOON.plus(5 * HOUR);
             story.world.now = late;
-            let mut again = enter_for_current_number(&mut story, 2, late, late);
-            if has_records {
-                // An answered order keeps its minute, and is refused for that one too.
-                let beyond = CaseRefusal::Beyond("scope.window");
-                assert_eq!(story.case_refusal(&again), beyond);
-                again = enter_for_current_number(&mut story, 3, NOON, NOON);
-            }
+            let later = enter_for_current_number(&mut story, 2, late, late);
+            let beyond = CaseRefusal::Beyond("scope.window");
+            assert_eq!(story.case_refusal(&later), beyond);
+
+            // An answered order keeps its minute, and is refused for that one too.
+            let again = enter_for_current_number(&mut story, 3, NOON, NOON);
             assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
         }
     }
+}
+
+#[test]
+fn an_objection_to_an_order_for_the_current_number_holds_in_every_minute() {
+    let mut story = Story::new();
+    let first = enter_for_current_number(&mut story, 1, NOON, NOON);
+    story.log_statement(&first, "otto", Stated::EnforcingObjected);
+    log_recall(&mut story, &first);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let again = enter_for_current_number(&mut story, 2, late, late);
+    assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
+}
+
+/// Attack: a vault keeps the panel's votes back until it has logged the ending.
+#[test]
+fn a_consent_that_was_signed_before_the_ending_does_not_count() {
+    let mut story = Story::new();
+    let part = enter_in_part(&mut story);
+    let other = type_again(&mut story, 2, 1);
+    let votes = [("rita", 1), ("rosa", 2)].map(|(person, seat)| {
+        story.vote(
+            &other,
+            other.selection.id(),
+            person,
+            seat,
+            Decision::Approve,
+        )
+    });
+
+    story.world.now = story.world.now.plus(HOUR);
+    log_withdrawal(&mut story, &part);
+    for vote in votes {
+        story.world.log_leaf(vote);
+    }
+    assert_eq!(story.assess(&other), TO_PANEL);
+
+    panel_clears(&mut story, &other);
+    assert_eq!(story.assess(&other), AssessedDisposition::Review);
 }
 
 #[test]
@@ -314,6 +354,41 @@ fn another_order_in_the_case_is_released_only_if_the_panel_has_cleared_it_since_
         }
 
         let checked = story.run_release_checks(&other.unwrap());
+        assert_eq!(checked.is_ok(), is_released, "{steps:?}");
+    }
+}
+
+#[test]
+fn without_a_panel_the_reviewers_judge_another_order_if_they_know_of_the_ending() {
+    for (steps, is_released) in [
+        (["ending", "entry", "reviewers"], true),
+        (["entry", "ending", "reviewers"], true),
+        (["entry", "reviewers", "ending"], false),
+    ] {
+        let mut story = Story::new();
+        let policy = POLICY.replace("rights-panel = 2", "");
+        story.world.use_policy(|_| policy.clone());
+        let part = enter_in_part(&mut story);
+        let mut other = None;
+        for step in steps {
+            match (step, &other) {
+                ("ending", _) => log_withdrawal(&mut story, &part),
+                ("entry", _) => other = Some(type_again(&mut story, 2, 1)),
+                (_, other) => story.approve(other.as_ref().unwrap()),
+            }
+        }
+
+        let other = other.unwrap();
+        if is_released {
+            let reason = Reason::EndingForReviewers;
+            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+            assert!(findings(&mut story, &other).contains(&question));
+            assert_eq!(story.assess(&other), AssessedDisposition::Review);
+        } else {
+            let reason = refusal(&mut story, &other);
+            assert_eq!(reason, Some(Reason::EndedAfterApproval));
+        }
+        let checked = story.run_release_checks(&other);
         assert_eq!(checked.is_ok(), is_released, "{steps:?}");
     }
 }

@@ -1,9 +1,12 @@
 //! Tests that a retraction lets an order be entered once more, and opens nothing that it did not
 //! ask for.
 
+use std::time::Duration;
+
 use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::hold::HoldDecision;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::retraction::RetractionPhase::{
     self, Final, InEffect, Refused, Undone, Waiting,
@@ -14,7 +17,7 @@ use bailiwick_policy::{Outcome, Reason, Register, RuleId};
 use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 
 use super::super::retractions::agreed;
-use super::super::world::{Case, NOON, name, seat, signing_key};
+use super::super::world::{Case, NOON, name, seat, signing_key, subject};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
 use super::search::{self, NUMBER};
@@ -412,6 +415,110 @@ fn an_order_without_a_period_keeps_its_first_time() {
             assert_eq!(story.case_refusal(&again), beyond, "{first} {from} {last}");
         }
     }
+}
+
+/// Attack: a clerk enters the order again before its first request is answered. She may also have
+/// given the first a window of several minutes.
+#[test]
+fn an_open_entry_fixes_the_minute() {
+    let beyond = CaseRefusal::Beyond("scope.window");
+    for minutes in [0, 10] {
+        let mut story = Story::new();
+        let from = NOON.minus(Duration::from_mins(minutes));
+        enter_for_current_number(&mut story, 1, from, NOON);
+
+        let late = NOON.plus(5 * HOUR);
+        story.world.now = late;
+        let later = enter_for_current_number(&mut story, 2, late, late);
+        assert_eq!(story.case_refusal(&later), beyond, "{minutes}");
+        let again = enter_for_current_number(&mut story, 3, from, from);
+        assert!(!is_repetition(&mut story, &again), "{minutes}");
+    }
+}
+
+/// Attack: a clerk gives the first entry a minute in the future, for which the second can then ask.
+#[test]
+fn an_order_without_a_period_asks_for_no_later_time() {
+    let mut story = Story::new();
+    let late = NOON.plus(5 * HOUR);
+    let ahead = enter_for_current_number(&mut story, 1, late, late);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&ahead), beyond);
+}
+
+/// Enters an order for the current numbers of two accounts, with a line for each of `asked`.
+fn enter_about(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]) -> Case {
+    let mut filing = for_current_number(story, salt, NOON, NOON);
+    let both = "\"account-1\", \"account-2\"";
+    filing.order = filing.order.replace("\"account-1\"", both);
+    filing.accounts = asked.iter().map(|(number, _)| *number).collect();
+
+    let line = |(number, at): &(u8, Timestamp)| ScopeLine {
+        subject: subject(*number),
+        categories: vec![Category::Phone],
+        from: at.minute(),
+        to: Minute(at.minute().0 + 1),
+    };
+    filing.request.scope = asked.iter().map(line).collect();
+    filing.request.scope.sort_by_key(|line| line.subject);
+    story.submit_filing(filing)
+}
+
+/// Attack: a clerk enters two accounts at different times, and then both for the earlier one.
+#[test]
+fn each_account_keeps_its_own_minute() {
+    let mut story = Story::new();
+    let late = NOON.plus(5 * HOUR);
+    for (number, at) in [(1, NOON), (2, late)] {
+        story.world.now = at;
+        let alone = enter_about(&mut story, number, &[(number, at)]);
+        log_release(&mut story, &alone);
+    }
+    log_steps(&mut story, 1, &[InEffect]);
+
+    let earlier = enter_about(&mut story, 3, &[(1, NOON), (2, NOON)]);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&earlier), beyond);
+    log_recall(&mut story, &earlier);
+
+    let again = enter_about(&mut story, 4, &[(1, NOON), (2, late)]);
+    assert!(is_repetition(&mut story, &again));
+}
+
+/// Attack: a clerk adds an account to an answered order's second entry, and then enters it alone.
+#[test]
+fn an_account_that_was_added_later_keeps_the_orders_minute() {
+    let mut story = Story::new();
+    let first = enter_about(&mut story, 1, &[(1, NOON)]);
+    log_release(&mut story, &first);
+    story.world.now = NOON.plus(2 * HOUR);
+    let both = enter_about(&mut story, 2, &[(1, NOON), (2, NOON)]);
+    assert_eq!(story.assess(&both), AssessedDisposition::Review);
+    log_release(&mut story, &both);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let alone = enter_about(&mut story, 3, &[(2, late)]);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&alone), beyond);
+}
+
+/// The first entry can end between intake's look at it and the second entry.
+#[test]
+fn an_entry_may_keep_the_minute_of_one_that_has_ended() {
+    let mut story = Story::new();
+    let first = enter_for_current_number(&mut story, 1, NOON, NOON);
+    log_recall(&mut story, &first);
+
+    story.world.now = NOON.plus(5 * HOUR);
+    let between = NOON.plus(HOUR);
+    let other = enter_for_current_number(&mut story, 2, between, between);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&other), beyond);
+    let again = enter_for_current_number(&mut story, 3, NOON, NOON);
+    story.world.sync();
+    let seat = seat(Role::Workflow, 1);
+    story.world.assemble_case(&again, seat).unwrap();
 }
 
 #[test]

@@ -245,6 +245,19 @@ impl Story {
         number: u8,
         decision: Decision,
     ) {
+        let vote = self.vote(case, selection, person, number, decision);
+        self.world.log_leaf(vote);
+    }
+
+    /// Signs the vote of the panel member in the seat `number`.
+    pub(super) fn vote(
+        &self,
+        case: &Case,
+        selection: SelectionId,
+        person: &str,
+        number: u8,
+        decision: Decision,
+    ) -> LeafContent {
         let unsigned = PanelDecision {
             request: case.request.id(),
             selection,
@@ -256,7 +269,7 @@ impl Story {
             signature: DecisionSignature::MISSING,
         };
         let decision = PanelDecision::sign(unsigned, &signing_key(person));
-        self.world.log_leaf(LeafContent::Panel(Box::new(decision)));
+        LeafContent::Panel(Box::new(decision))
     }
 
     /// Returns an approver's assessment of a case after it has read the whole log, and verifies the
