@@ -127,7 +127,7 @@ pub fn is_for_production(trust_domain: &Name) -> bool {
     !is_for_development(trust_domain.as_str())
 }
 
-/// Fails if a service's hand-written configuration is silent about revocation lists. With a bundle, the
+/// Fails if a hand-written configuration or profile is silent about revocation lists. With a bundle, the
 /// administrators have decided this. Call it before [`TlsFiles::rebase`], which removes the value
 /// `none`.
 ///

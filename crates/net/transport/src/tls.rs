@@ -61,7 +61,7 @@ pub struct TlsFiles {
     /// from no other authority. A role may be in several families.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub families: Vec<AuthorityFamily>,
-    /// The PEM file with the revocation lists, or `none` if the issuer makes no lists. A service
+    /// The PEM file with the revocation lists, or `none` if the issuer makes no lists. A file
     /// without a bundle must have this key, except in a development cluster. Every certificate
     /// authority in use needs a current list in the file, because a certificate of unknown status
     /// is refused. The process also gets newer lists from the vaults, and passes its own on.

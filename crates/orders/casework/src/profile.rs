@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_answer::authenticity::CertificateText;
 use bailiwick_client::{JurisdictionTrust, TrustFile};
+use bailiwick_daemon::config::require_revocations;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy, chain};
 use bailiwick_daemon::files::{read_pseudonym_key, read_secret};
 use bailiwick_daemon::joined::{MemberFolder, complete};
@@ -126,16 +127,28 @@ impl Profile {
     /// [`Failure`] (usage) names the file and what is wrong with it.
     pub fn load(path: &Path) -> Result<Self, Failure> {
         let text = std::fs::read_to_string(path).for_file(path)?;
-        let base = path.parent().unwrap_or(Path::new("."));
         if let Ok(Some(joined)) = MemberFolder::from_config(path)
             && let Err(error) = joined.refresh()
         {
             terminal::note(&format!("warning: {error:#}"));
         }
-        Self::parse(&text, base).or_usage(
+        Self::check(&text, path).or_usage(
             format!("{} is not a valid profile", path.display()),
             "compare it with the samples config/profile-*.toml",
         )
+    }
+
+    /// Parses the `text` of the file at `path`, and checks that its settings are safe.
+    ///
+    /// # Errors
+    /// Returns a one-line description of the problem.
+    pub fn check(text: &str, path: &Path) -> Result<Self, String> {
+        let base = path.parent().unwrap_or(Path::new("."));
+        let mut profile = Self::parse_as_written(text, base)?;
+        require_revocations(path, &profile.trust_domain, &profile.tls)
+            .map_err(|error| chain(&error))?;
+        profile.rebase(base);
+        Ok(profile)
     }
 
     /// Parses a profile whose paths are relative to `base`.
@@ -143,14 +156,19 @@ impl Profile {
     /// # Errors
     /// Returns a one-line description of the problem.
     pub fn parse(text: &str, base: &Path) -> Result<Self, String> {
+        let mut profile = Self::parse_as_written(text, base)?;
+        profile.rebase(base);
+        Ok(profile)
+    }
+
+    fn parse_as_written(text: &str, base: &Path) -> Result<Self, String> {
         let text = complete(text, base).map_err(|error| format!("bundle: {error:#}"))?;
-        let mut profile: Self = toml::from_str(&text).map_err(|error| chain(&error))?;
+        let profile: Self = toml::from_str(&text).map_err(|error| chain(&error))?;
         for jurisdiction in profile.pseudonym_keys.keys() {
             jurisdiction
                 .parse::<Jurisdiction>()
                 .map_err(|error| format!("pseudonym_keys: {jurisdiction}: {error}"))?;
         }
-        profile.rebase(base);
         Ok(profile)
     }
 
@@ -459,4 +477,29 @@ pub fn policies_for(profile: &Profile, forum: Jurisdiction) -> Vec<Policy> {
         all.extend(profile.policy(forum, None).ok());
     }
     all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SAMPLE: &str = include_str!("../../../../config/profile-panel.toml");
+    const LISTS: &str = "revocations = \"/etc/bailiwick/tls/revocations.pem\"";
+
+    #[test]
+    fn a_hand_written_profile_for_real_records_says_whether_it_checks_revocations() {
+        let check = |domain: &str, line: &str| {
+            let text = SAMPLE
+                .replace("\"bailiwick.example\"", &format!("\"{domain}\""))
+                .replace(LISTS, line);
+            let profile = Profile::check(&text, Path::new("profile.toml"))?;
+            Ok::<_, String>(profile.tls.revocations.is_some())
+        };
+
+        assert_eq!(check("example.org", LISTS), Ok(true));
+        assert_eq!(check("example.org", "revocations = \"none\""), Ok(false));
+        assert_eq!(check("bailiwick.example", ""), Ok(false));
+        let error = check("example.org", "").unwrap_err();
+        assert!(error.contains("tls.revocations"), "{error}");
+    }
 }

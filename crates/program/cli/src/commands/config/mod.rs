@@ -218,8 +218,7 @@ pub fn check(path: &Path, text: &str, kind: ConfigKind) -> Result<String, String
             )
         }
         ConfigKind::Profile => {
-            let base = path.parent().unwrap_or(Path::new("."));
-            let profile = Profile::parse(text, base)?;
+            let profile = Profile::check(text, path)?;
             format!("profile of {}", profile.name)
         }
         ConfigKind::Trust => {
