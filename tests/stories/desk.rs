@@ -327,6 +327,13 @@ async fn entered_where_the_records_are(cluster: &Running) -> anyhow::Result<()> 
         why.to_string().contains("looks like a phone number"),
         "{why}"
     );
+
+    order["scope"]["subjects"] = json!(["203.0.113.60, Port 43210"]);
+    let why = enter_signed(cluster, &order, vec![home()])
+        .await
+        .err()
+        .context("an address is no account")?;
+    ensure!(why.to_string().contains("an IP address"), "{why}");
     Ok(())
 }
 

@@ -289,8 +289,17 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     Ok(std::fs::write(&profile, without_desk)?)
 }
 
-/// The desk takes a number in national form for an account only if the program insists.
+/// The desk takes a number in national form, or an address with a port, for an account only if the
+/// program insists.
 async fn with_a_national_number(cluster: &Running) -> anyhow::Result<()> {
+    let typed = order("2026/1980", "203.0.113.60, Port 43210")?;
+    let mut case = DeskCase::of_order(cluster, "2026/1980", typed).await?;
+    let refused = case.enter("DE").await?;
+    ensure!(
+        refused["error"]["field"] == "order.scope.subjects",
+        "{refused}"
+    );
+
     let typed = order("2026/198", "01713920033")?;
     let mut case = DeskCase::of_order(cluster, "2026/198", typed).await?;
     let refused = case.enter("DE").await?;

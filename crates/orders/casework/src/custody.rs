@@ -10,6 +10,7 @@ use bailiwick_client::Cluster;
 use bailiwick_client::holdings::{AskedAccounts, Holdings, look_for_records};
 use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_client::normalise::target::may_be_address;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::Policy;
@@ -68,11 +69,11 @@ fn jurisdictions_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec
 /// accounts. In the second case the profile's own jurisdiction is added if no records were found
 /// anywhere, or if its lookup failed.
 ///
-/// With `as_written`, an account id that looks like a phone number is still accepted as an account.
+/// With `as_written`, an id that looks like a phone number or an address is still accepted as an
+/// account.
 ///
 /// # Errors
-/// Returns [`Failure`] if an account looks like a phone number and has no records, or if the
-/// cluster does not answer.
+/// Returns [`Failure`] if such an account has no records, or if the cluster does not answer.
 pub fn custodies<'a>(
     profile: &'a Profile,
     cluster: &'a Cluster,
@@ -85,15 +86,17 @@ pub fn custodies<'a>(
         codes.sort();
         codes.dedup();
 
-        let numbers: Vec<usize> = asked
+        let doubtful: Vec<usize> = asked
             .accounts
             .iter()
             .enumerate()
-            .filter(|(_, account)| !as_written && may_be_phone(account))
+            .filter(|(_, account)| {
+                !as_written && (may_be_phone(account) || may_be_address(account))
+            })
             .map(|(index, _)| index)
             .collect();
 
-        if !codes.is_empty() && numbers.is_empty() {
+        if !codes.is_empty() && doubtful.is_empty() {
             return Ok(Custodies {
                 codes,
                 holdings: None,
@@ -102,7 +105,12 @@ pub fn custodies<'a>(
 
         let holdings = look(profile, cluster, asked).await?;
         let has_looked = !holdings.looked.is_empty();
-        if has_looked && numbers.iter().any(|index| !holdings.has_records(*index)) {
+        let unknown = doubtful.iter().find(|index| !holdings.has_records(**index));
+        if has_looked && let Some(index) = unknown {
+            if may_be_address(&asked.accounts[*index]) {
+                return Err(looks_like_an_address());
+            }
+
             let policies = policies(profile);
             let may_search = |policy: &Policy| policy.allows_search(Category::Phone);
             return Err(looks_like_a_number(
@@ -237,6 +245,7 @@ pub async fn check_is_account(
 ) -> Result<(), Failure> {
     let like = match number_or_address(subject) {
         Some((Category::Ip, _)) => "an IP address",
+        _ if may_be_address(subject) => "an IP address",
         _ if may_be_phone(subject) => "a phone number",
         _ if has_mark(subject) => "account(ID), a mark that only orders use",
         _ => return Ok(()),
@@ -389,6 +398,15 @@ pub async fn look(
     look_for_records(cluster, &keys, asked)
         .await
         .or_fail("could not find out which jurisdictions have records")
+}
+
+fn looks_like_an_address() -> Failure {
+    Failure::refused(
+        "nothing was entered",
+        "one of the accounts has an IP address among other words, and no records",
+        "ask the authority to name the address alone, with its port and time in `scope.connections`; \
+         if it really is an account id, run this again with --accounts-as-written",
+    )
 }
 
 /// Builds the failure for an account that looks like a phone number and has no records. If a policy

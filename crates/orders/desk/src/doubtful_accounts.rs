@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use bailiwick_client::holdings::{AskedAccounts, look_for_records};
 use bailiwick_client::intake::{Intake, scope_line};
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_client::normalise::target::may_be_address;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::request::ScopeLine;
@@ -27,26 +28,33 @@ pub(super) fn not_an_account(field: &'static str, kind: Category) -> Problem {
 }
 
 impl Desk {
-    /// Refuses an order whose `subjects` have a phone number in national form, unless an account
-    /// with that id has records.
-    pub(super) async fn check_national_numbers(
+    /// Refuses an order whose `subjects` have a phone number in national form, or an address among
+    /// other words, unless an account with that id has records.
+    pub(super) async fn check_subjects(
         &self,
         caller: &Identity,
         jurisdiction: Jurisdiction,
         subjects: &[String],
         case: &str,
     ) -> Result<(), Problem> {
-        let numbers: Vec<&String> = subjects
+        let doubtful: Vec<&String> = subjects
             .iter()
-            .filter(|subject| number_or_address(subject).is_none() && may_be_phone(subject))
+            .filter(|subject| number_or_address(subject).is_none())
+            .filter(|subject| may_be_phone(subject) || may_be_address(subject))
             .collect();
         if self
-            .all_have_records(caller, jurisdiction, &numbers, case)
+            .all_have_records(caller, jurisdiction, &doubtful, case)
             .await?
         {
             return Ok(());
         }
-        Err(not_an_account("order.scope.subjects", Category::Phone))
+
+        let kind = if doubtful.iter().any(|subject| may_be_address(subject)) {
+            Category::Ip
+        } else {
+            Category::Phone
+        };
+        Err(not_an_account("order.scope.subjects", kind))
     }
 
     /// Returns whether each of `ids` has records as an account, in `jurisdiction` or another of the

@@ -19,6 +19,7 @@ use bailiwick_casework::holds::found::HoldFound;
 use bailiwick_casework::review::views;
 use bailiwick_client::intake::find_requests;
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_client::normalise::target::may_be_address;
 use bailiwick_client::{CallFailure, calls, holds};
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
@@ -144,7 +145,10 @@ impl Desk {
         ask: &PlaceHold,
     ) -> Result<(), Problem> {
         let is_doubtful = |subject: &&String| {
-            may_be_phone(subject) || number_or_address(subject).is_some() || has_mark(subject)
+            may_be_phone(subject)
+                || may_be_address(subject)
+                || number_or_address(subject).is_some()
+                || has_mark(subject)
         };
         let doubtful: Vec<&String> = ask.subjects.iter().filter(is_doubtful).collect();
         let case = ask.case.as_ref().unwrap_or(&ask.basis);
@@ -165,7 +169,11 @@ impl Desk {
             .subjects
             .iter()
             .find_map(|subject| number_or_address(subject));
-        let kind = named.map_or(Category::Phone, |(kind, _)| kind);
+        let kind = match named {
+            Some((kind, _)) => kind,
+            None if doubtful.iter().any(|subject| may_be_address(subject)) => Category::Ip,
+            None => Category::Phone,
+        };
         Err(not_an_account("subjects", kind))
     }
 

@@ -150,8 +150,7 @@ impl Desk {
         // The console has no way to insist, and a second person compares such an id instead.
         if !is_search && caller.role != PERSON && ask.accounts_as_written != Some(true) {
             let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
-            Box::pin(self.check_national_numbers(caller, jurisdiction, subjects, &order.reference))
-                .await?;
+            Box::pin(self.check_subjects(caller, jurisdiction, subjects, &order.reference)).await?;
         }
 
         let call = EntryCall {

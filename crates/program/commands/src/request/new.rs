@@ -14,6 +14,7 @@ use bailiwick_casework::submission::Duplicates;
 use bailiwick_client::holdings::AskedAccounts;
 use bailiwick_client::intake::scope_line;
 use bailiwick_client::normalise::may_be_phone;
+use bailiwick_client::normalise::target::may_be_address;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal;
 use bailiwick_envelope::case::RequestView;
@@ -254,7 +255,8 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     // A subject that is explicitly marked as an account id no longer looks like a phone number. The
     // check for a phone number that was entered by mistake therefore needs the id without that
     // mark.
-    let is_doubtful = may_be_phone(&options.subject) && !options.accounts_as_written;
+    let is_doubtful = (may_be_phone(&options.subject) || may_be_address(&options.subject))
+        && !options.accounts_as_written;
     let accounts: Vec<String> = if is_doubtful {
         accounts
             .iter()

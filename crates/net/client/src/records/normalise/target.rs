@@ -3,7 +3,7 @@
 //! An order takes any text for an account id, unless it is an international phone number or a bare
 //! IP address. Such an account has no records, so the court would be told that no data are held.
 //! This module does not change what an order means. Forms use it to write the order's subjects, and
-//! other callers to warn.
+//! other callers to refuse it.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -68,6 +68,13 @@ pub fn read_target(text: &str, country: Option<Jurisdiction>) -> Reading {
     } else {
         Reading::AsWritten
     }
+}
+
+/// Returns whether a text that an order takes for an account id has an IP address among its words,
+/// as `203.0.113.60, Port 43210` does.
+pub fn may_be_address(text: &str) -> bool {
+    read_target(text, None) != Reading::AsWritten
+        && words(plain(text)).any(|word| parse_endpoint(word).is_some())
 }
 
 /// Finds an address among other words, or a phone number after a label such as `Tel.`.
@@ -211,6 +218,20 @@ mod tests {
                 Reading::Phone(number.to_owned()),
                 "{text}"
             );
+        }
+    }
+
+    #[test]
+    fn an_address_among_other_words_may_be_no_account() {
+        for (text, expected) in [
+            ("203.0.113.60, Port 43210", true),
+            ("IP 2001:db8::1", true),
+            ("203.0.113.60", false),
+            ("account(203.0.113.60, Port 43210)", false),
+            ("0171 3920077", false),
+            ("ada lovelace", false),
+        ] {
+            assert_eq!(may_be_address(text), expected, "{text}");
         }
     }
 
