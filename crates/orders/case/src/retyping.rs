@@ -73,6 +73,14 @@ impl Case {
         (versions.count(), retyped)
     }
 
+    /// Returns whether the case has requests for different orders. A withdrawal or a correction of
+    /// the case would then also stop an order that stands.
+    pub(crate) fn has_several_orders(&self) -> bool {
+        self.current_entries()
+            .find_map(|entry| Order::parse(&entry.order).ok())
+            .is_some_and(|first| self.has_other_order(&first))
+    }
+
     /// Returns whether the case has a request for another order than `order`.
     pub fn has_other_order(&self, order: &Order) -> bool {
         self.current_entries().any(|entry| {

@@ -253,7 +253,7 @@ impl WarningLine {
     /// Returns the warning that several orders were entered from one arrival.
     pub(super) fn shares_case() -> Self {
         let message = "another order was entered from this arrival, and its requests stay: answer each request by \
-                       itself, because the case's letter, a correction and a withdrawal treat both orders as one";
+                       itself, because the case's letter treats both orders as one";
         Self::new("shares_case", message)
     }
 

@@ -164,6 +164,9 @@ impl Work<'_> {
             Read | Dismiss if !is_in => Err(Refused::NOT_IN_CASE),
             Correct | Withdraw | Move if !is_order => Err(Refused::NO_CASE),
             Correct | Withdraw if case != id && !is_in => Err(Refused::NOT_IN_CASE),
+            Correct | Withdraw if target.is_some_and(Case::has_several_orders) => {
+                Err(Refused::SEVERAL_ORDERS)
+            }
             Move if case == id => Err(Refused::OWN_CASE),
             Move | Discard if !message.entries.is_empty() || !message.plan.is_empty() => {
                 Err(Refused::ENTERED)

@@ -377,3 +377,27 @@ fn an_answer_is_no_task_and_is_not_sent_twice_while_its_e_mail_waits() {
     desk.change(id, Change::Delivered(mail, Delivery::Failed));
     check(&desk, posted_at, true);
 }
+
+#[test]
+fn a_case_with_two_signed_orders_is_neither_withdrawn_nor_corrected() {
+    for (accounts, expected) in [
+        (&["first"][..], None),
+        (&["first", "second"], Some(Refused::SEVERAL_ORDERS)),
+    ] {
+        let mut desk = Desk::new();
+        let id = desk.receive();
+        for account in accounts {
+            let request = (place("DE"), RequestId(desk.new_id().0));
+            let mut entered = Paper::new(account, START).entered(request, 0, name("ada"));
+            if let Change::Entered(entry) = &mut entered {
+                entry.is_signed = true;
+            }
+            desk.change(id, entered);
+        }
+
+        for action in [FilingAction::Withdraw, FilingAction::Correct] {
+            let event = Event::Case(id, filed(action, None, name("ada")));
+            assert_eq!(apply(&desk.cases, event, desk.now).err(), expected);
+        }
+    }
+}

@@ -44,6 +44,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("length", "text") => crate::texts::case_page::COMMENT_LENGTH,
         ("unexplained", "note") => crate::texts::case_mail::UNEXPLAINED,
         ("message_in_use", _) => crate::texts::case_mail::IN_USE,
+        ("several_orders", _) => crate::texts::case_mail::SEVERAL_ORDERS,
         ("order_changed", "found") => crate::texts::found::NEW_SEARCH,
         ("incomplete", "found") => crate::texts::search::HAS_MORE,
         ("order_changed", _) => crate::texts::case_mail::ORDER_CHANGED,
