@@ -28,6 +28,12 @@ def court_order(number: int) -> Order:
     return Order(f"order-{number}", User("FR", number), "Give us the phone number of {account}.", fields)
 
 
+def european_order() -> Order:
+    law = {"instrument": "european-production-order", "legal_basis": "Regulation (EU) 2023/1543"}
+    fields = law | NUMBER | offence("fraud", "oplichting")
+    return Order("dutch-order", User("NL", 9), "Give us the phone number of {account}.", fields)
+
+
 class Consoles(ChromiumTypist):
     """One browser, which has only the cookies and passkeys of the person who is using it."""
 

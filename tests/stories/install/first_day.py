@@ -11,7 +11,7 @@ from pathlib import Path
 import follow
 import mail_server
 from bucket import Bucket
-from consoles import Consoles, court_order
+from consoles import Consoles, Order, court_order, european_order
 from follow import PROGRAM, WORK, Host, Reader, Step, require, wait_for
 from managed_hosts import PLAYBOOKS, Administrator, Systemd, prepare
 from traffic import OWN_ADDRESS, in_background
@@ -26,6 +26,17 @@ SITES = {"desk.example.org": "desk-1"} | {
     for number in range(1, 7)
 }
 COURT, COURT_ADDRESS = "tribunal-exemple", "greffe@tribunal.example"
+DUTCH_COURT, DUTCH_ADDRESS = "rechtbank-voorbeeld", "griffie@rechtbank.example"
+DUTCH_ENTRY = f"""
+[[authorities]]
+name = "{DUTCH_COURT}"
+forum = "NL"
+kind = "court"
+competences = ["subscriber", "identification", "traffic"]
+status = "active"
+keys = []
+callback_contact = "+31 20 555 0100, {DUTCH_ADDRESS}"
+"""
 INVITATION = r'"code +([^"]+)",\s+"person +([^"]+)",\s+"page +([^"]+)/enrol"'
 
 
@@ -97,6 +108,8 @@ class FirstDay:
         for administrator in self.both:
             # This turns the commented example into an entry.
             substitute(administrator.folder / "register.toml", r"^# (?=\[\[|\w+ = )", "")
+            with (administrator.folder / "register.toml").open("a") as register:
+                register.write(DUTCH_ENTRY)
             # The story does not wait ten minutes after each signature.
             inventory = administrator.folder / f"{administrator.name}.yml"
             substitute(inventory, r"bailiwick_settings: \|\n", r"\g<0>      second_look = { minutes = 0 }\n")
@@ -134,7 +147,7 @@ class FirstDay:
         self.reader.follow(confirmation._replace(command=confirmation.command.replace("CHANGE", change[1])))
 
     def enter_authorities(self) -> None:
-        for authority in ["drill", COURT]:
+        for authority in ["drill", COURT, DUTCH_COURT]:
             self.change_register("propose", authority)
         self.provider.send(self.counsel)
         self.invitations["counsel"] = re.findall(INVITATION, self.counsel.run("install.yml"))
@@ -209,18 +222,29 @@ class FirstDay:
         self.check("backend-1", f"bailiwick record put {record} --at $(date -u -d '30 days ago' +%FT%TZ)")
 
     def answer_order(self, number: int) -> None:
+        self.answer(court_order(number), COURT_ADDRESS)
+
+    def answer_dutch_order(self) -> None:
+        """A user in a state without a policy has a row and a login, and that state's court asks for her number."""
+        order = european_order()
+        user = order.user
+        row = f"{user.account},{user.state},{user.number},$(date -u -d '30 days ago' +%FT%TZ)"
+        self.check("backend-1", f"""printf '%s\\n' account,residence,number,since "{row}" >numbers.csv""")
+        self.check("backend-1", "bailiwick record import numbers.csv --numbers")
+        login = f"--address 185.107.80.93 --port {user.port} --transport tcp --event login --at $(date -u +%FT%TZ)"
+        self.check("backend-1", f"bailiwick record put --account {user.account} --residence {user.state} {login}")
+        self.answer(order, DUTCH_ADDRESS)
+
+    def answer(self, order: Order, court: str) -> None:
         """A court e-mails an order, and must find the user's number in the answer that it gets back."""
-        order = court_order(number)
-        before = len(answers())
-        mail_server.deliver(
-            COURT_ADDRESS, f"Requisition {order.reference}", order.text.format(account=order.user.account)
-        )
+        before = len(answers(court))
+        mail_server.deliver(court, f"Order {order.reference}", order.text.format(account=order.user.account))
         request = self.consoles.enter(order)
         self.consoles.approve(request)
         passphrase = self.consoles.send_answer(request)
-        wait_for(lambda: len(answers()) > before, "the court gets no answer")
+        wait_for(lambda: len(answers(court)) > before, "the court gets no answer")
         pdf = subprocess.check_output(
-            ["bsdtar", "--passphrase", passphrase, "-xOf", "-", "answer.pdf"], input=answers()[0]
+            ["bsdtar", "--passphrase", passphrase, "-xOf", "-", "answer.pdf"], input=answers(court)[0]
         )
         letter = subprocess.check_output(["pdftotext", "-", "-"], input=pdf).decode()
         for text in [order.reference, order.user.number, "Example Messenger SAS", "Sam Example"]:
@@ -234,5 +258,5 @@ class FirstDay:
         self.check("provider", rehearsal)
 
 
-def answers() -> list[bytes]:
-    return [file.get_content() for mail in mail_server.sent_to(COURT_ADDRESS) for file in mail.iter_attachments()]
+def answers(court: str) -> list[bytes]:
+    return [file.get_content() for mail in mail_server.sent_to(court) for file in mail.iter_attachments()]

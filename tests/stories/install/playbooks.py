@@ -196,6 +196,7 @@ def main(hosts: dict[str, Host]) -> None:
     day.install()
     day.store_number(1)
     day.answer_order(1)
+    day.answer_dutch_order()
     day.check_desk()
     day.check("olga", "bailiwick status | grep 'the last rehearsal passed'")
     for name in (name for name in PARTS if name in chosen):

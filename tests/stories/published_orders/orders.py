@@ -11,6 +11,7 @@ ZONES = {
     "US": "America/New_York",
     "FR": "Europe/Paris",
     "DE": "Europe/Berlin",
+    "NL": "Europe/Amsterdam",
     "IN": "Asia/Kolkata",
     "BR": "America/Sao_Paulo",
 }

@@ -7,8 +7,9 @@ from typing import Any
 
 NOW = datetime.now(timezone.utc).replace(microsecond=0)
 NOON = NOW.replace(hour=12, minute=14, second=50)
-# India and Brazil have no such range that we know of, so their users have British numbers.
-PREFIXES = {"US": "+120255501", "FR": "+336399800", "DE": "+4917139200", "IN": "+4420794600", "BR": "+4420794601"}
+PREFIXES = {"US": "+120255501", "FR": "+336399800", "DE": "+4917139200"}
+# These states have no such range that we know of, so their users have British numbers.
+PREFIXES |= {"IN": "+4420794600", "BR": "+4420794601", "NL": "+4420794602"}
 
 
 def day(days_ago: int) -> datetime:
