@@ -314,7 +314,9 @@ impl Law {
             report: file.report.ok_or_else(|| missing("report"))?,
         };
         if file.retention.is_none() {
-            return Err(missing("retention"));
+            let reason = "missing beside [instruments]: say how long records are kept, as the \
+                          section [retention] of each sample policy does";
+            return Err(field("retention", reason));
         }
         law.check()?;
 
