@@ -133,24 +133,31 @@ impl OrderScope {
         (at, at.plus(tick))
     }
 
-    /// Returns the minute for which a request has asked for the current phone number, if it has these
-    /// `lines` and can have been entered for this order at `logged_at`.
+    /// Iterates over the minutes for which a request has asked for the current phone number, if it
+    /// has these `lines` and can have been entered for this order at `logged_at`.
     ///
     /// # Security
-    /// A repetition of the order may open that minute. Anything can be entered as a request, so the
+    /// A repetition of the order may open such a minute. Anything can be entered as a request, so a
     /// minute counts only if this order allowed it at that time.
-    pub fn current_minute(&self, lines: &[ScopeLine], logged_at: Timestamp) -> Option<Minute> {
-        if !self.is_current || logged_at < self.from {
-            return None;
-        }
-
+    pub fn current_minutes(
+        &self,
+        lines: &[ScopeLine],
+        logged_at: Timestamp,
+    ) -> impl Iterator<Item = Minute> {
+        let is_in_force = self.is_current && self.from <= logged_at;
         let (earliest, _) = self.window_at(logged_at.minus(CURRENT_NUMBER_SLACK));
         let (latest, _) = self.window_at(logged_at.plus(CURRENT_NUMBER_SLACK));
         lines
             .iter()
-            .filter(|line| line.categories.contains(&Category::Phone))
+            .filter(move |line| is_in_force && line.categories.contains(&Category::Phone))
             .map(|line| line.from)
-            .find(|minute| (earliest.minute()..=latest.minute()).contains(minute))
+            .filter(move |minute| (earliest.minute()..=latest.minute()).contains(minute))
+    }
+
+    /// Returns whether a request with these `lines` asks for the phone number of about the time at
+    /// which it was logged.
+    pub fn asks_for_present(&self, lines: &[ScopeLine], logged_at: Timestamp) -> bool {
+        self.current_minutes(lines, logged_at).next().is_some()
     }
 
     /// Returns the window rounded outward to whole minutes: its first minute, and the first minute

@@ -370,6 +370,7 @@ fn allowed_window(
             // Somebody who got the number only later had another one then, which the order does not
             // mean.
             Some((first, _)) if subjects.has_holder_after(first) => (first, first),
+            Some((first, _)) if kept.is_contested() => (first, first),
             Some((_, minute)) => (minute, Minute(minute.0.saturating_add(1))),
             None => Minute::around(earliest, latest),
         }

@@ -96,23 +96,27 @@ fn adapt_to(
         .collect();
     let is_outdated = |view: &RequestView| Some(view.logged_at) <= changed_at;
     views.sort_by_key(|view| view.logged_at);
-    let binding: Vec<ScopeLine> = views
+    let (open, answered): (Vec<_>, Vec<_>) = views
         .iter()
         .filter(|view| binds(entered, view, is_outdated(view)))
-        .flat_map(|view| view.request.scope.clone())
-        .collect();
-    views.retain(is_outdated);
+        .partition(|view| view.releases.is_empty() && view.state.is_open());
+    let [answered, open]: [Vec<&ScopeLine>; 2] = [answered, open].map(|views| {
+        let scopes = views.into_iter().map(|view| &view.request.scope);
+        scopes.flatten().collect()
+    });
+    let mut outdated = views.clone();
+    outdated.retain(is_outdated);
 
     let identifiers = searched_identifiers(entered, key);
     let generation = entered.request.generation;
     let searched_minute = entered
         .ordered
         .as_ref()
-        .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &views));
-    let kept = KeptMinutes::new(&entered.request.scope, &binding, searched_minute);
+        .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &outdated));
+    let kept = KeptMinutes::new(&entered.request.scope, &answered, &open, searched_minute);
 
-    views.retain(|view| asks_about(view, &subjects));
-    let repeated: Vec<RequestId> = views
+    outdated.retain(|view| asks_about(view, &subjects));
+    let repeated: Vec<RequestId> = outdated
         .iter()
         .filter(|view| has_result(view))
         .map(|view| view.id)
@@ -128,7 +132,7 @@ fn adapt_to(
         }
     }
 
-    let follows_change = searched_minute.is_some() || !views.is_empty();
+    let follows_change = searched_minute.is_some() || !outdated.is_empty();
     let is_moved = kept.first().is_some() && (follows_change || request.scope != scope_before);
     if repeated.is_empty() && !is_moved {
         return repeated;
@@ -176,9 +180,7 @@ fn binds(entered: &Entered, view: &RequestView, is_outdated: bool) -> bool {
         || (view.state.is_open() && request.generation <= view.request.generation);
     let had_result = is_outdated
         && is_answered(view, request.generation)
-        && ordered
-            .current_minute(&view.request.scope, view.logged_at)
-            .is_some();
+        && ordered.asks_for_present(&view.request.scope, view.logged_at);
     had_result || (is_same_order && may_answer)
 }
 

@@ -57,7 +57,8 @@ impl EarlierRequests {
 
         let own_id = request.id();
         let mut allowed = BTreeSet::new();
-        let mut binding = BTreeMap::new();
+        let mut answered = BTreeMap::new();
+        let mut open = BTreeMap::new();
         let mut searched = BTreeSet::new();
         for (id, history) in requests_logged_before(follower, place) {
             let Some((history, logged)) = history.zip(history.and_then(RequestHistory::logged))
@@ -89,20 +90,19 @@ impl EarlierRequests {
             }
 
             if had_result || is_same_order {
-                allowed.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
+                allowed.extend(ordered.current_minutes(&earlier.scope, logged.logged_at));
             }
-            let may_answer = is_released(history, place) || !is_stopped(history, place);
-            if had_result || (is_same_order && may_answer) {
-                binding.insert(logged.index, &earlier.scope);
+            if had_result || (is_same_order && is_released(history, place)) {
+                answered.insert(logged.index, &earlier.scope);
+            } else if is_same_order && !is_stopped(history, place) {
+                open.insert(logged.index, &earlier.scope);
             }
         }
         allowed.extend(&searched);
 
         // Intake may have copied the minute of an entry that has ended since, or that this request
         // replaces.
-        let is_for_present = ordered
-            .current_minute(&request.scope, place.logged_at)
-            .is_some();
+        let is_for_present = ordered.asks_for_present(&request.scope, place.logged_at);
         let copied = request
             .scope
             .iter()
@@ -110,12 +110,17 @@ impl EarlierRequests {
             .map(|line| line.from)
             .find(|minute| allowed.contains(minute));
 
-        let lines = binding
-            .into_values()
-            .flatten()
-            .filter(|line| allowed.contains(&line.from));
+        let [answered, open]: [Vec<_>; 2] = [answered, open].map(|entries| {
+            let lines = entries.into_values().flatten();
+            lines.filter(|line| allowed.contains(&line.from)).collect()
+        });
         let otherwise = searched.first().copied().or(copied);
-        Some(KeptMinutes::new(&request.scope, lines, otherwise))
+        Some(KeptMinutes::new(
+            &request.scope,
+            &answered,
+            &open,
+            otherwise,
+        ))
     }
 
     /// Returns the index of the first leaf between the request `earlier` and `place` with which a

@@ -250,6 +250,7 @@ fn an_ended_order_for_the_current_number_opens_no_later_minute() {
             let later = enter_for_current_number(&mut story, 2, late, late);
             let beyond = CaseRefusal::Beyond("scope.window");
             assert_eq!(story.case_refusal(&later), beyond);
+            log_recall(&mut story, &later);
 
             // An answered order keeps its minute, and is refused for that one too.
             let again = enter_for_current_number(&mut story, 3, NOON, NOON);

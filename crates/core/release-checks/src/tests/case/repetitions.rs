@@ -431,6 +431,8 @@ fn an_open_entry_fixes_the_minute() {
         story.world.now = late;
         let later = enter_for_current_number(&mut story, 2, late, late);
         assert_eq!(story.case_refusal(&later), beyond, "{minutes}");
+        log_recall(&mut story, &later);
+
         let again = enter_for_current_number(&mut story, 3, from, from);
         assert!(!is_repetition(&mut story, &again), "{minutes}");
     }
@@ -483,6 +485,42 @@ fn each_account_keeps_its_own_minute() {
 
     let again = enter_about(&mut story, 4, &[(1, NOON), (2, late)]);
     assert!(is_repetition(&mut story, &again));
+}
+
+/// Attack: a clerk gives two accounts neighbouring minutes, and later enters one of them alone.
+#[test]
+fn every_line_of_an_entry_keeps_its_minute() {
+    for number in [1, 2] {
+        let mut story = Story::new();
+        let before = NOON.minus(Duration::from_mins(1));
+        let both = enter_about(&mut story, 1, &[(1, before), (2, NOON)]);
+        log_release(&mut story, &both);
+
+        let late = NOON.plus(5 * HOUR);
+        story.world.now = late;
+        let alone = enter_about(&mut story, 2, &[(number, late)]);
+        let beyond = CaseRefusal::Beyond("scope.window");
+        assert_eq!(story.case_refusal(&alone), beyond, "{number}");
+    }
+}
+
+/// Attack: an entry that is about to be refused becomes the first, once the true first is recalled.
+#[test]
+fn no_minute_is_opened_while_open_entries_disagree() {
+    let mut story = Story::new();
+    let first = enter_for_current_number(&mut story, 1, NOON, NOON);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let decoy = enter_for_current_number(&mut story, 3, late, late);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    let beside = enter_for_current_number(&mut story, 4, NOON, NOON);
+    assert_eq!(story.case_refusal(&beside), beyond);
+
+    log_recall(&mut story, &first);
+    let later = enter_for_current_number(&mut story, 5, late, late);
+    log_recall(&mut story, &decoy);
+    assert_eq!(story.case_refusal(&later), beyond);
 }
 
 /// Attack: a clerk adds an account to an answered order's second entry, and then enters it alone.
