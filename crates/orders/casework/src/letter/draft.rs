@@ -1,6 +1,8 @@
 //! The content of a refusal, of questions or of a denial about one request, and what its writer may
 //! see of it.
 
+use std::slice;
+
 use bailiwick_answer::caveats::{Denials, NOT_INCLUDED};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
@@ -97,6 +99,18 @@ impl<'a> Draft<'a> {
                 .iter()
                 .find(|line| !is_search || line.categories.contains(&Category::Ip));
             sentences.extend(line.map(|line| scope_words::name_period(line, language)));
+        } else if let Some(scope) = scope.filter(|scope| scope.is_current && !is_search) {
+            // An order for the current number that is entered again keeps its first minute.
+            let mut kept: Vec<String> = request
+                .scope
+                .iter()
+                .filter(|line| line.categories == [Category::Phone])
+                .filter(|line| !scope.asks_for_present(slice::from_ref(line), view.logged_at))
+                .map(|line| scope_words::name_period(line, language))
+                .collect();
+            kept.sort();
+            kept.dedup();
+            sentences.extend(kept);
         }
 
         sentences

@@ -10,8 +10,10 @@ use bailiwick_envelope::case::CaseView;
 use bailiwick_envelope::search::GapCause;
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_envelope::{Signature, SigningKey};
+use bailiwick_policy::order::OrderScope;
+use bailiwick_policy::vocabulary::Extent;
 use bailiwick_testkit::views::view_about;
-use bailiwick_types::{Category, Digest, Role, Slot, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, Role, Slot, SubjectPseudonym, Timestamp};
 
 use super::*;
 use crate::correspondence::coverage::OtherParts;
@@ -211,6 +213,37 @@ fn text_about(view: &RequestView, options: &LetterRequest, coverage: &Coverage) 
     super::write(&profile(), options, &order(), Some(view), coverage)
         .unwrap()
         .text
+}
+
+#[test]
+fn a_denial_of_the_current_number_names_a_minute_that_was_kept_from_an_earlier_entry() {
+    let mut view = view(RequestState::NoData);
+    let order = OrderSaid {
+        scope: Some(OrderScope {
+            subjects: vec!["ada".to_owned()],
+            connections: Vec::new(),
+            kinds: [Category::Phone].into(),
+            purpose: Purpose::Identify,
+            from: Timestamp(0),
+            to: Timestamp(u64::MAX),
+            is_current: true,
+            last_address: None,
+            extent: Extent::Stated,
+        }),
+        ..order()
+    };
+
+    for minutes_ago in [0, 2880] {
+        let minute = view.logged_at.minute().0 - minutes_ago;
+        let line = &mut view.request.scope[0];
+        line.categories = vec![Category::Phone];
+        (line.from, line.to) = (Minute(minute), Minute(minute + 1));
+        let period = scope_words::name_period(line, Language::German);
+
+        let options = LetterRequest::default();
+        let letter = write(&profile(), &options, &order, Some(&view)).unwrap();
+        assert_eq!(letter.contains(&period), minutes_ago > 0, "{letter}");
+    }
 }
 
 #[test]
