@@ -73,8 +73,13 @@ pub fn read_target(text: &str, country: Option<Jurisdiction>) -> Reading {
 /// Returns whether a text that an order takes for an account id has an IP address among its words,
 /// as `203.0.113.60, Port 43210` does.
 pub fn may_be_address(text: &str) -> bool {
-    read_target(text, None) != Reading::AsWritten
-        && words(plain(text)).any(|word| parse_endpoint(word).is_some())
+    let text = plain(text);
+    let is_address = |word: &str| {
+        let word = word.trim_prefix("IP:").trim_prefix("ip:");
+        let address = word.split_once('/').map_or(word, |(address, _)| address);
+        parse_endpoint(address.trim_suffix('.')).is_some()
+    };
+    number_or_address(text).is_none() && !has_mark(text) && words(text).any(is_address)
 }
 
 /// Finds an address among other words, or a phone number after a label such as `Tel.`.
@@ -227,7 +232,11 @@ mod tests {
             ("203.0.113.60, Port 43210", true),
             ("IP 2001:db8::1", true),
             ("203.0.113.60", false),
-            ("account(203.0.113.60, Port 43210)", false),
+            ("IP:203.0.113.60", true),
+            ("203.0.113.60/43210", true),
+            ("IP 203.0.113.60.", true),
+            ("account(203.0.113.60)", false),
+            ("@ada:203.0.113.60", false),
             ("0171 3920077", false),
             ("ada lovelace", false),
         ] {
