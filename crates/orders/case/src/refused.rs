@@ -42,7 +42,7 @@ conflicts! {
     NOT_IN_CASE: "case", "not_in_case", "the message is not in this case";
     ENTERED: "arrival", "message_in_use", "requests have been entered from the message";
     IN_USE: "arrival", "message_in_use", "a correction or a withdrawal rests on the message";
-    SEVERAL_ORDERS: "case", "several_orders", "the case has several orders: state a withdrawal about one order's request, or enter a correction as a new order";
+    SEVERAL_ORDERS: "case", "several_orders", "the case has several orders: state a withdrawal about each request whose order it means, or enter a correction as a new order";
     INBOX_FULL: "files", "inbox_full", "the inbox is full: ask the desk's operator to raise inbox_gib";
     NOT_ASKED: "changes", "not_asked", "it does not fit the e-mail's present answer";
     HAS_CHANGED: "changes", "has_changed", "the e-mail has corrected or withdrawn an order";

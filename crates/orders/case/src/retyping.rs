@@ -76,9 +76,11 @@ impl Case {
     /// Returns whether the case has requests for different orders. A withdrawal or a correction of
     /// the case would then also stop an order that stands.
     pub(crate) fn has_several_orders(&self) -> bool {
-        self.current_entries()
-            .find_map(|entry| Order::parse(&entry.order).ok())
-            .is_some_and(|first| self.has_other_order(&first))
+        let mut orders = self
+            .standing_entries()
+            .filter_map(|entry| Order::parse(&entry.order).ok());
+        let first = orders.next();
+        first.is_some_and(|first| orders.any(|other| is_other_order(&first, &other)))
     }
 
     /// Returns whether the case has a request for another order than `order`.

@@ -499,7 +499,7 @@ mod tests {
         assert_eq!(check("example.org", LISTS), Ok(true));
         assert_eq!(check("example.org", "revocations = \"none\""), Ok(false));
         assert_eq!(check("bailiwick.example", ""), Ok(false));
-        let error = check("example.org", "").unwrap_err();
+        let error = check("example.org", "").expect_err("a refusal");
         assert!(error.contains("tls.revocations"), "{error}");
     }
 }
