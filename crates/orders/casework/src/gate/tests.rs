@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_answer::Reply;
 use bailiwick_answer::cover::Period;
-use bailiwick_answer::order::{Matches, Outcome, outcomes};
+use bailiwick_answer::order::{Matches, Outcome, Part, outcomes};
 use bailiwick_answer::pdf::text_of;
 use bailiwick_envelope::approval::{Decision, DecisionSignature, RefusalCode};
 use bailiwick_envelope::assessment::{AssessedDisposition, CaseTerms};
@@ -243,10 +243,13 @@ fn no_denial_is_written_once_its_order_has_ended() {
     }
 
     let objected = with_ending(part("FR", Refused), &Stated::EnforcingObjected, after);
-    assert!(
-        !is_ended(&denied, &[objected]),
-        "another state has objected"
-    );
+    let views = [objected, denied.clone()];
+    assert!(!is_ended(&denied, &views), "another state has objected");
+
+    let outline = outline_of(&facts(&views), Language::English);
+    let is_denial = |part: &&Part| part.has_no_records();
+    let denial = outline.parts.iter().find(is_denial);
+    assert_eq!(denial.map(|part| part.request), Some(denied.id));
 }
 
 #[test]

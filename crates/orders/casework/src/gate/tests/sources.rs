@@ -121,3 +121,73 @@ fn a_denial_after_a_search_names_the_numbers_that_led_to_its_subjects() {
     assert!(letter.contains("part of your order"), "{letter}");
     assert_eq!(deny(&[]), Err(Obstacle::NoOrderText));
 }
+
+#[test]
+fn only_a_later_finished_search_for_the_same_numbers_replaces_a_search() {
+    type Change = fn(&mut RequestView);
+    let rows: [(&str, Change, bool); 8] = [
+        ("released", |_| (), true),
+        ("without records", |later| later.state = NoData, true),
+        ("open", |later| later.state = InReview, false),
+        (
+            "no search",
+            |later| later.request.purpose = Purpose::Identify,
+            false,
+        ),
+        (
+            "elsewhere",
+            |later| later.request.jurisdiction = code("FR"),
+            false,
+        ),
+        (
+            "at the same time",
+            |later| later.logged_at = Timestamp(1),
+            false,
+        ),
+        ("earlier", |later| later.logged_at = Timestamp(0), false),
+        (
+            "another number",
+            |later| later.request.scope[0].subject.0[0] ^= 1,
+            false,
+        ),
+    ];
+
+    for (row, change, is_replaced) in rows {
+        let (first, mut later) = (released_search("DE", 1), released_search("DE", 2));
+        change(&mut later);
+        let mut known = with_searches(&[first.clone(), later]);
+        known.searches.retain(|result| result.request != first.id);
+
+        let expected = (!is_replaced).then_some(Obstacle::NoSearchResult(first.id));
+        assert_eq!(known.check_sources().err(), expected, "{row}");
+    }
+}
+
+#[test]
+fn an_outdated_or_unreleased_search_needs_no_result() {
+    for (state, is_outdated) in [(Delivered, true), (InReview, false)] {
+        let mut search = released_search("DE", 1);
+        search.state = state;
+        let mut known = with_searches(&[search.clone()]);
+        known.searches.clear();
+        known.outdated.extend(is_outdated.then_some(search.id));
+        assert_eq!(known.check_sources(), Ok(()), "{state}");
+    }
+}
+
+#[test]
+fn a_search_that_was_taken_back_reports_the_results_of_its_own_jurisdiction() {
+    let (here, abroad) = (released_search("DE", 2), released_search("FR", 3));
+    let results_for = |view: &RequestView| -> Vec<RequestId> {
+        let known = with_searches(&[view.clone(), here.clone(), abroad.clone()]);
+        let results = known.own_results(view).unwrap();
+        results.iter().map(|result| result.request).collect()
+    };
+
+    let mut search = released_search("DE", 1);
+    search.state = Withdrawn;
+    assert_eq!(results_for(&search), [here.id]);
+    search.state = NoData;
+    assert_eq!(results_for(&search), []);
+    assert_eq!(results_for(&part("DE", Withdrawn)), []);
+}
