@@ -79,12 +79,12 @@ impl EarlierRequests {
                 is_retracted && has_result(history, place) && earlier.is_of_case(request);
             if self.is_search(id) {
                 let mut subjects = earlier.scope.iter().map(|line| line.subject);
-                if had_result
-                    && earlier.forum == request.forum
-                    && subjects.any(|subject| identifiers.contains(&subject))
-                    && (ordered.from..ordered.to).contains(&logged.logged_at)
-                {
-                    searched.insert(logged.logged_at.minute());
+                let is_in_time = (ordered.from..ordered.to).contains(&logged.logged_at);
+                if had_result && is_in_time && earlier.forum == request.forum {
+                    allowed.insert(logged.logged_at.minute());
+                    if subjects.any(|subject| identifiers.contains(&subject)) {
+                        searched.insert(logged.logged_at.minute());
+                    }
                 }
                 continue;
             }
@@ -98,7 +98,6 @@ impl EarlierRequests {
                 open.insert(logged.index, &earlier.scope);
             }
         }
-        allowed.extend(&searched);
 
         // Intake may have copied the minute of an entry that has ended since, or that this request
         // replaces.

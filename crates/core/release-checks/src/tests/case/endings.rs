@@ -16,8 +16,8 @@ use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
 use super::panel_refusals::panel_clears;
 use super::repetitions::{
-    enter, enter_and_release, enter_for_current_number, for_current_number, log_withdrawal,
-    type_again,
+    enter, enter_about, enter_and_release, enter_for_current_number, for_current_number,
+    log_withdrawal, type_again,
 };
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, POLICY, Story, about_order, revocation};
@@ -270,6 +270,19 @@ fn an_objection_to_an_order_for_the_current_number_holds_in_every_minute() {
     story.world.now = late;
     let again = enter_for_current_number(&mut story, 2, late, late);
     assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
+}
+
+#[test]
+fn after_an_objection_a_request_for_fewer_current_numbers_goes_to_the_panel() {
+    let mut story = Story::new();
+    let both = enter_about(&mut story, 1, &[(1, NOON), (2, NOON)]);
+    story.log_statement(&both, "otto", Stated::EnforcingObjected);
+    log_recall(&mut story, &both);
+
+    let one = enter_about(&mut story, 2, &[(1, NOON)]);
+    let reason = Reason::OtherOrderEnded;
+    let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+    assert!(findings(&mut story, &one).contains(&question));
 }
 
 /// Attack: a vault keeps the panel's votes back until it has logged the ending.

@@ -449,7 +449,7 @@ fn an_order_without_a_period_asks_for_no_later_time() {
 }
 
 /// Enters an order for the current numbers of two accounts, with a line for each of `asked`.
-fn enter_about(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]) -> Case {
+pub(super) fn enter_about(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]) -> Case {
     let mut filing = for_current_number(story, salt, NOON, NOON);
     let both = "\"account-1\", \"account-2\"";
     filing.order = filing.order.replace("\"account-1\"", both);
@@ -521,6 +521,26 @@ fn no_minute_is_opened_while_open_entries_disagree() {
     let later = enter_for_current_number(&mut story, 5, late, late);
     log_recall(&mut story, &decoy);
     assert_eq!(story.case_refusal(&later), beyond);
+}
+
+/// Attack: an account is answered for the minute of a repeated search, and then entered by its id.
+#[test]
+fn a_searchs_minute_binds_a_request_that_names_only_the_account() {
+    let mut story = search::story();
+    let filing = for_current_number(&mut story, 1, NOON, NOON);
+    let searched = search::enter_search(&mut story, filing);
+    log_release(&mut story, &searched);
+    log_steps(&mut story, 1, &[InEffect]);
+
+    story.world.now = NOON.plus(2 * HOUR);
+    let found = enter_for_current_number(&mut story, 2, NOON, NOON);
+    log_release(&mut story, &found);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let alone = enter_for_current_number(&mut story, 3, late, late);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&alone), beyond);
 }
 
 /// Attack: a clerk adds an account to an answered order's second entry, and then enters it alone.
