@@ -210,6 +210,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_cases_hash_and_an_orders_salt_depend_on_the_key_and_on_the_text() {
+        let [key, other] = [1, 2].map(|byte| PseudonymKey::new(1, [byte; 32]));
+        let [court, police]: [Name; 2] =
+            ["court", "police"].map(|name| name.parse().expect("a name"));
+
+        let hash = case_hash(&key, &court, "1 Js 47/26");
+        assert_eq!(hash, case_hash(&key, &court, "1JS 47-26"));
+        assert_ne!(hash, case_hash(&key, &court, "1 Js 48/26"));
+        assert_ne!(hash, case_hash(&key, &police, "1 Js 47/26"));
+        assert_ne!(hash, case_hash(&other, &court, "1 Js 47/26"));
+
+        let salt = order_salt(&key, "an order");
+        assert_ne!(salt, order_salt(&key, "another order"));
+        assert_ne!(salt, order_salt(&other, "an order"));
+    }
+
+    #[test]
     fn several_pseudonyms_equal_single_ones() {
         let keys = [1, 2, 3].map(|byte| PseudonymKey::new(1, [byte; 32]));
         let accounts: Vec<String> = (0..20).map(|length| "account".repeat(length)).collect();

@@ -7,7 +7,7 @@ use crate::european::{PRODUCTION_ORDER, forum_policy};
 use crate::origin::Origin;
 use crate::unanswerable::{Obstacle, Unanswerable};
 use crate::vocabulary::IssuerKind;
-use crate::{Policy, RuleId as R};
+use crate::{Outcome, Policy, RuleId as R};
 
 const EUROPE: &str = include_str!("../../../../../config/policies/Europe.toml");
 
@@ -59,6 +59,14 @@ fn only_the_own_state_may_use_a_national_instrument() {
         let refusing = origin.refusing([&policy], false);
         assert_eq!(refusing.contains(&jurisdiction("FR")), is_refused);
     }
+}
+
+#[test]
+fn another_states_request_does_not_pass_without_its_order() {
+    let mut world = european_order_of("NL");
+    world.passes(R::R18);
+    world.handed = false;
+    assert_ne!(world.outcome(R::R18), Outcome::Pass);
 }
 
 #[test]
