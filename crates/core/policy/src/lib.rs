@@ -29,7 +29,7 @@ pub mod facts;
 pub mod findings;
 #[cfg(feature = "full")]
 pub mod intake_note;
-mod kept_minutes;
+pub mod kept_minutes;
 pub mod last_address;
 pub mod law;
 #[cfg(feature = "full")]
@@ -66,7 +66,6 @@ pub use deadline::Deadlines;
 pub use evaluation::{Disposition, Evaluation, Finding, evaluate, evaluate_beside};
 pub use facts::{DecisionFact, InclusionFact, PolicyPins, RecipientFact, RequestFacts, Stage};
 pub use findings::IntakeFindings;
-pub use kept_minutes::KeptMinutes;
 pub use law::Law;
 pub use measurement::Measurement;
 pub use order::{Order, OrderRefusal};

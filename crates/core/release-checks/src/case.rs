@@ -16,6 +16,7 @@ pub(crate) mod last_address;
 pub mod links;
 pub mod panel_refusals;
 pub(crate) mod received_files;
+mod scope;
 pub mod subjects;
 mod unsigned_emergencies;
 
@@ -26,17 +27,17 @@ use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::order::{CaseDocument, OrderDocument, SealedFile, attachments_digest};
 use bailiwick_envelope::panel::PanelDecision;
 use bailiwick_envelope::people::PanelMember;
-use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
+use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::{
     OfficerSignature, OrderTicket, OrderValidation, TicketError, TicketPriority,
 };
 use bailiwick_policy::case::{
-    AuthorityFact, CallbackFact, CaseFacts, DocumentFact, EnforcingAnswer, HoldFact, NoticeFact,
-    NotificationFact, OfficerFact, SignedBy,
+    AuthorityFact, CallbackFact, CaseFacts, DocumentFact, EarlierFact, Ending, EnforcingAnswer,
+    HoldFact, NoticeFact, NotificationFact, OfficerFact, SignedBy,
 };
 use bailiwick_policy::law::CategoryTerms;
-use bailiwick_policy::order::{CURRENT_NUMBER_SLACK, Validator};
+use bailiwick_policy::order::Validator;
 use bailiwick_policy::panel::demanding_panel;
 use bailiwick_policy::vocabulary::{AuthorityStatus, Party, Priority};
 use bailiwick_policy::{
@@ -44,9 +45,7 @@ use bailiwick_policy::{
     Register,
 };
 use bailiwick_types::seal::{Revocation, SealFailure};
-use bailiwick_types::{
-    Category, Minute, Name, RequestId, SelectionId, SubjectPseudonym, Timestamp,
-};
+use bailiwick_types::{Name, RequestId, SelectionId, Timestamp};
 
 use crate::case::received_files::ReceivedFiles;
 pub use crate::case::received_files::SealFinder;
@@ -209,8 +208,7 @@ impl KnownCase {
             Some(case) => {
                 let logged = logged.ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
-                let allowed = allowed_window(&order, request, subjects, place, sources);
-                check_scope(&order, request, subjects, allowed)?;
+                scope::check_scope(&order, request, subjects, place, sources)?;
                 subjects
                     .last_addresses()
                     .check_order(&order, request, place, sources)?;
@@ -338,115 +336,6 @@ fn check_names(
     }
 }
 
-/// Returns the order's period for each subject of the request that was logged at `place`, rounded
-/// outward to whole minutes. The end is exclusive.
-///
-/// An order without a period asks for the current phone number, so the window lies around the
-/// request's log time. An earlier one would also select numbers that have been replaced. If such an
-/// order is entered again beside an open or answered request, the window is that request's minute.
-///
-/// # Security
-/// That minute is unknown while an earlier request is unread. Rule R15 then fails for any
-/// window that begins before the present.
-fn allowed_window(
-    order: &Order,
-    request: &DisclosureRequest,
-    subjects: &SubjectsConfirmed,
-    place: LeafPlace,
-    sources: &CaseSources<'_>,
-) -> impl Fn(SubjectPseudonym) -> (Minute, Minute) {
-    let scope = &order.scope;
-    let identifiers = subjects.identifiers();
-    let earlier = sources.earlier;
-    let kept = earlier.kept_minutes(sources.follower, place, request, scope, identifiers);
-    let (earliest, _) = scope.window_at(place.logged_at.minus(CURRENT_NUMBER_SLACK));
-    let (_, latest) = scope.window_at(place.logged_at.plus(CURRENT_NUMBER_SLACK));
-
-    move |subject| {
-        let Some(kept) = &kept else {
-            return scope.minutes();
-        };
-        match kept.first().zip(kept.of(subject)) {
-            // Somebody who got the number only later had another one then, which the order does not
-            // mean.
-            Some((first, _)) if subjects.has_holder_after(first) => (first, first),
-            Some((first, _)) if kept.is_contested() => (first, first),
-            Some((_, minute)) => (minute, Minute(minute.0.saturating_add(1))),
-            None => Minute::around(earliest, latest),
-        }
-    }
-}
-
-/// Checks that a request asks for no more than its order, whose period is `allowed`. It may ask for
-/// less.
-///
-/// A search asks for no records, so its kinds are not compared: they are those of the numbers and
-/// addresses in the order. The request that follows it may open the logins that matched, whatever
-/// kinds the order asks for. The search for an address, and the logins that it matched, must lie
-/// around a time that the order gives.
-fn check_scope(
-    order: &Order,
-    request: &DisclosureRequest,
-    subjects: &SubjectsConfirmed,
-    allowed: impl Fn(SubjectPseudonym) -> (Minute, Minute),
-) -> Result<(), CaseRefusal> {
-    let order_scope = &order.scope;
-    let accounts = &subjects.document().accounts;
-    let is_search = request.purpose == Purpose::Search;
-    let mut lines = request.scope.iter();
-
-    let kinds = |categories: &[Category]| {
-        categories
-            .iter()
-            .all(|kind| order_scope.kinds.contains(kind))
-    };
-
-    // A search for a phone number covers all stored records, whatever the order's window. The
-    // windows of a last address have their own check.
-    let is_bounded = |line: &ScopeLine| match line.categories[..] {
-        [Category::Phone] => !is_search,
-        [Category::Ip] => !request.asks_for_last_address(),
-        _ => true,
-    };
-
-    let is_outside = |line: &ScopeLine| {
-        let covers = |(from, to): (Minute, Minute)| from <= line.from && line.to <= to;
-        if is_search {
-            let address = subjects.address_of(line);
-            return !address
-                .and_then(|address| order_scope.address_minutes(address))
-                .is_some_and(covers);
-        }
-
-        if !subjects.is_matched_logins(line) {
-            return !covers(allowed(line.subject));
-        }
-
-        !order_scope.covers_logins(line.from, line.to)
-    };
-
-    let field = if !accounts
-        .iter()
-        .all(|account| order_scope.subjects.contains(account))
-    {
-        "scope.subjects"
-    } else if !is_search
-        && lines
-            .clone()
-            .any(|line| !kinds(&line.categories) && !subjects.is_matched_logins(line))
-    {
-        "scope.kinds"
-    } else if lines.any(|line| is_bounded(line) && is_outside(line)) {
-        "scope.window"
-    } else if request.purpose == Purpose::History && order_scope.purpose != Purpose::History {
-        "scope.purpose"
-    } else {
-        return Ok(());
-    };
-
-    Err(CaseRefusal::Beyond(field))
-}
-
 /// The inputs from which the facts of one case are assembled.
 struct CaseAssembly<'a> {
     sources: &'a CaseSources<'a>,
@@ -479,7 +368,6 @@ impl CaseAssembly<'_> {
         let register = self.sources.register;
         let authority = register.authority(&order.authority);
         let officer = register.officer(&order.authority, &order.officer);
-        let earlier = self.sources.earlier;
         let endings = Endings::collect(
             self.sources,
             self.request,
@@ -502,12 +390,7 @@ impl CaseAssembly<'_> {
                 placed_at: self.place.logged_at,
                 until: self.request.not_after,
             }),
-            earlier: earlier.related_earlier_requests(
-                self.sources.follower,
-                self.place,
-                self.request,
-                &endings,
-            ),
+            earlier: self.earlier_facts(subjects, &endings),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
             protected: findings.protected,
@@ -523,6 +406,28 @@ impl CaseAssembly<'_> {
             panel_refusal: self.panel_refusal(subjects),
             order,
         })
+    }
+
+    /// Returns the related earlier requests, or `None` while one may be unread.
+    fn earlier_facts(
+        &self,
+        subjects: &SubjectsConfirmed,
+        endings: &Endings,
+    ) -> Option<Vec<EarlierFact>> {
+        let CaseSources {
+            earlier, follower, ..
+        } = self.sources;
+        let mut facts =
+            earlier.related_earlier_requests(follower, self.place, self.request, endings)?;
+
+        // A request for an earlier minute can need fewer pseudonym keys than the one that was
+        // objected to. It still asks for the same people.
+        for fact in &mut facts {
+            if fact.ending == Some(Ending::Objection) {
+                fact.scope.retain(|line| !subjects.is_alias(line.subject));
+            }
+        }
+        Some(facts)
     }
 
     /// Returns the policy that defines the order's instrument.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::approval::RefusalCode as Code;
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::Minute;
+use bailiwick_types::{Category, Minute};
 
 use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
@@ -47,15 +47,18 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
 
     let asked: Vec<&ScopeLine> = request.scope.iter().collect();
 
-    // An order without a period asks for the same in every minute.
-    let is_asked_again = |line: &ScopeLine| {
-        let is_alike =
-            |own: &&ScopeLine| own.subject == line.subject && own.categories == line.categories;
-        is_covered(line, &asked) || (case.order.scope.is_current && asked.iter().any(is_alike))
-    };
     let ends_request = |previous: &EarlierFact| match previous.ending {
         Some(Ending::SameOrder) => true,
-        Some(Ending::Objection) => previous.scope.iter().all(is_asked_again),
+        Some(Ending::Objection) => previous.scope.iter().all(|line| {
+            // The current number and the last address are the same demand in every minute.
+            let has_no_period = match line.categories[..] {
+                [Category::Phone] => case.order.scope.is_current,
+                _ => previous.is_for_last_address && request.asks_for_last_address(),
+            };
+            let is_alike =
+                |own: &&ScopeLine| own.subject == line.subject && own.categories == line.categories;
+            is_covered(line, &asked) || (has_no_period && asked.iter().any(is_alike))
+        }),
         Some(Ending::SameCase) | None => false,
     };
     if earlier.iter().any(ends_request) {

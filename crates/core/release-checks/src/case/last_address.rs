@@ -14,10 +14,11 @@ use std::time::Duration;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_policy::Order;
+use bailiwick_policy::order::CURRENT_NUMBER_SLACK;
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::{Category, Minute, SubjectPseudonym};
 
-use super::{CURRENT_NUMBER_SLACK, CaseRefusal, CaseSources};
+use super::{CaseRefusal, CaseSources};
 use crate::facts::LeafPlace;
 use crate::subjects::SubjectRefusal;
 

@@ -63,6 +63,8 @@ pub struct SubjectsConfirmed {
     addresses: BTreeMap<SubjectPseudonym, IpAddr>,
     identifiers: BTreeSet<SubjectPseudonym>,
     all_names: BTreeSet<SubjectPseudonym>,
+    /// The pseudonyms of the request's subjects under all keys but the first.
+    aliases: BTreeSet<SubjectPseudonym>,
     /// The keyed hash by which an ending names the request's case.
     pub(crate) case_hash: Digest,
 }
@@ -320,6 +322,10 @@ impl<'a> OpenedOrder<'a> {
             addresses,
             identifiers,
             all_names,
+            aliases: named_subjects
+                .iter()
+                .flat_map(|first| pseudonyms.all_pseudonyms(*first).skip(1))
+                .collect(),
             case_hash: case_hash(pseudonyms, &self.request.authority, &self.request.reference),
             last_addresses: LastAddresses::verify(
                 self.request,
@@ -534,6 +540,11 @@ impl SubjectsConfirmed {
     /// request has its subjects' first pseudonyms, whichever later keys it also covers.
     pub(crate) fn all_names(&self) -> &BTreeSet<SubjectPseudonym> {
         &self.all_names
+    }
+
+    /// Returns whether a pseudonym stands for one of the request's subjects under a later key.
+    pub(crate) fn is_alias(&self, subject: SubjectPseudonym) -> bool {
+        self.aliases.contains(&subject)
     }
 
     /// Returns whether a subject was found by a number that it confirmed after `minute`.

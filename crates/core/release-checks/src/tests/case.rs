@@ -10,6 +10,7 @@ mod enforcing;
 mod european;
 mod last_address;
 mod lead;
+mod minutes_model;
 mod panel_refusals;
 mod passkeys;
 mod repetitions;

@@ -121,6 +121,8 @@ pub(crate) struct World {
     /// The encrypted attachments of an order, as the vaults return them.
     pub(crate) files: Vec<SealedFile>,
     pub(crate) register: Register,
+    /// The pseudonym keys with which approvers confirm a request's accounts.
+    pub(crate) pseudonyms: PseudonymKey,
     pub(crate) earlier: EarlierRequests,
     pub(crate) second_voter: SecondVoter,
     /// The second vault's own list of records, if it differs from the logged one.
@@ -244,6 +246,7 @@ impl World {
             documents: BTreeMap::new(),
             files: Vec::new(),
             register: Register::default(),
+            pseudonyms: pseudonym_key(),
             earlier: EarlierRequests::default(),
             second_voter: SecondVoter::Agrees,
             second_vault_page: None,
@@ -382,8 +385,8 @@ impl World {
         let request = &case.request;
         let sealed = self.sealed_document(request, seat);
         let member = self.member(seat);
-        let key = pseudonym_key();
-        let subjects = SubjectsConfirmed::verify(&member.keys, &self.trust, &key, request, &sealed);
+        let key = &self.pseudonyms;
+        let subjects = SubjectsConfirmed::verify(&member.keys, &self.trust, key, request, &sealed);
         let subjects = match subjects {
             Err(SubjectRefusal::NotFound) => {
                 self.confirm_search_results(member, request, &sealed)?

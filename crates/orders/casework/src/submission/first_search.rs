@@ -10,9 +10,10 @@ use bailiwick_client::intake::{find_request, read_request};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::Order;
+use bailiwick_policy::kept_minutes::{CaseEntry, first_search_minute};
 use bailiwick_types::{Minute, SubjectPseudonym};
 
-use super::repetition::first_search_minute;
+use super::repetition::describe_entry;
 use crate::entered_before::requests_of_case;
 use crate::found::FoundFile;
 use crate::retractions::Retractions;
@@ -79,18 +80,15 @@ async fn read_first_minute(
     let identifiers: Vec<SubjectPseudonym> = search.scope.iter().map(|line| line.subject).collect();
     let mut earlier: Vec<RequestView> = Vec::new();
     for summary in requests_of_case(cluster, &search, identifiers.clone()).await? {
-        let view = read_request(cluster, jurisdiction, summary.id).await?;
-        if view.logged_at <= changed_at {
-            earlier.push(view);
-        }
+        earlier.push(read_request(cluster, jurisdiction, summary.id).await?);
     }
 
-    Ok(first_search_minute(
-        &order.scope,
-        &identifiers,
-        search.generation,
-        &earlier,
-    ))
+    let entries: Vec<CaseEntry<'_>> = earlier
+        .iter()
+        .map(|view| describe_entry(view, None, search.generation, Some(changed_at)))
+        .collect();
+    let identifiers = identifiers.into_iter().collect();
+    Ok(first_search_minute(&order.scope, &identifiers, &entries))
 }
 
 #[cfg(test)]

@@ -1,20 +1,24 @@
 //! Adapts the request for an order that is entered again after its answer, a retraction or an
 //! undoing. The approvers decide for themselves whether they accept the repetition (R20).
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
-use bailiwick_policy::KeptMinutes;
-use bailiwick_policy::order::OrderScope;
+use bailiwick_policy::kept_minutes::{CaseEntry, KeptMinutes};
 use bailiwick_threshold::{Identifier, PseudonymKey};
-use bailiwick_types::{Category, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp};
+use bailiwick_types::{
+    Category, Digest, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp,
+};
 
 use crate::entered_before::requests_of_case;
 use crate::entry::Entered;
 use crate::losses::has_result;
 use crate::retractions::Retractions;
+use crate::same_case;
 
 /// Adapts `entered` if its case has requests about the same subjects, or searches for its numbers
 /// and addresses, from before the latest retraction or undoing. Returns those of the former that
@@ -33,7 +37,7 @@ pub(super) async fn adapt(
     let mut found = requests_of_case(cluster, request, subjects).await?;
     let identifiers = searched_identifiers(entered, key);
     if !identifiers.is_empty() {
-        found.extend(requests_of_case(cluster, request, identifiers).await?);
+        found.extend(requests_of_case(cluster, request, Vec::from_iter(identifiers)).await?);
     }
     if found.is_empty() {
         return Ok(Vec::new());
@@ -48,12 +52,26 @@ pub(super) async fn adapt(
         return Ok(Vec::new());
     }
 
-    let mut views = Vec::new();
-    for summary in found {
-        views.push(read_request(cluster, jurisdiction, summary.id).await?);
+    // An entry about other people can be the one from which these subjects have their minute.
+    if is_current {
+        let of_case = same_case::requests_of_case(cluster, jurisdiction, request).await?;
+        found.extend(of_case.requests);
     }
 
-    Ok(adapt_to(entered, views, changed_at, key))
+    let mut views = BTreeMap::new();
+    for summary in found {
+        if summary.forum == request.forum && !views.contains_key(&summary.id) {
+            let view = read_request(cluster, jurisdiction, summary.id).await?;
+            views.insert(summary.id, view);
+        }
+    }
+
+    Ok(adapt_to(
+        entered,
+        views.into_values().collect(),
+        changed_at,
+        key,
+    ))
 }
 
 /// Returns whether an adapted request for the current number asks for a minute before one of the
@@ -94,31 +112,30 @@ fn adapt_to(
         .iter()
         .map(|line| line.subject)
         .collect();
-    let is_outdated = |view: &RequestView| Some(view.logged_at) <= changed_at;
     views.sort_by_key(|view| view.logged_at);
-    let (open, answered): (Vec<_>, Vec<_>) = views
+    let order = entered.ticket.as_ref().map(|ticket| ticket.order);
+    let entries: Vec<CaseEntry<'_>> = views
         .iter()
-        .filter(|view| binds(entered, view, is_outdated(view)))
-        .partition(|view| view.releases.is_empty() && view.state.is_open());
-    let [answered, open]: [Vec<&ScopeLine>; 2] = [answered, open].map(|views| {
-        let scopes = views.into_iter().map(|view| &view.request.scope);
-        scopes.flatten().collect()
-    });
-    let mut outdated = views.clone();
-    outdated.retain(is_outdated);
+        .map(|view| describe_entry(view, order, entered.request.generation, changed_at))
+        .collect();
 
     let identifiers = searched_identifiers(entered, key);
-    let generation = entered.request.generation;
-    let searched_minute = entered
-        .ordered
-        .as_ref()
-        .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &outdated));
-    let kept = KeptMinutes::new(&entered.request.scope, &answered, &open, searched_minute);
+    let kept = match &entered.ordered {
+        Some(ordered) if ordered.is_current && entered.request.purpose != Purpose::Search => {
+            KeptMinutes::find(ordered, &entered.request.scope, &identifiers, &entries)
+        }
+        _ => KeptMinutes::default(),
+    };
 
-    outdated.retain(|view| asks_about(view, &subjects));
-    let repeated: Vec<RequestId> = outdated
+    let is_outdated = |view: &&RequestView| Some(view.logged_at) <= changed_at;
+    let follows_change = views
         .iter()
-        .filter(|view| has_result(view))
+        .filter(is_outdated)
+        .any(|view| asks_about(view, &subjects) || view.request.purpose == Purpose::Search);
+    let repeated: Vec<RequestId> = views
+        .iter()
+        .filter(is_outdated)
+        .filter(|view| asks_about(view, &subjects) && has_result(view))
         .map(|view| view.id)
         .collect();
 
@@ -126,18 +143,17 @@ fn adapt_to(
     let scope_before = request.scope.clone();
     for line in &mut request.scope {
         if line.categories == [Category::Phone]
-            && let Some(minute) = kept.of(line.subject)
+            && let Some(minute) = kept.for_subject(line.subject)
         {
             (line.from, line.to) = (minute, Minute(minute.0.saturating_add(1)));
         }
     }
 
-    let follows_change = searched_minute.is_some() || !outdated.is_empty();
-    let is_moved = kept.first().is_some() && (follows_change || request.scope != scope_before);
+    let is_moved = kept.earliest().is_some() && (follows_change || request.scope != scope_before);
     if repeated.is_empty() && !is_moved {
         return repeated;
     }
-    if let Some(minute) = kept.first() {
+    if let Some(minute) = kept.earliest() {
         entered.limits.add_number_at(minute.start());
     }
 
@@ -159,52 +175,34 @@ fn adapt_to(
     repeated
 }
 
-/// Returns whether the earlier request `view` fixes the minute of an order without a period. It does
-/// if it has the same order and is open or answered, or had a result before a retraction.
-fn binds(entered: &Entered, view: &RequestView, is_outdated: bool) -> bool {
-    let request = &entered.request;
-    let is_search = [request.purpose, view.request.purpose].contains(&Purpose::Search);
-    let Some(ordered) = entered
-        .ordered
-        .as_ref()
-        .filter(|ordered| ordered.is_current && !is_search)
-    else {
-        return false;
-    };
-
-    let order = entered.ticket.as_ref().map(|ticket| ticket.order);
-    let is_same_order =
-        order.is_some() && view.case.as_ref().map(|case| case.ticket.order) == order;
-    let may_answer = !view.releases.is_empty()
-        || view.state == RequestState::NoData
-        || (view.state.is_open() && request.generation <= view.request.generation);
-    let had_result = is_outdated
-        && is_answered(view, request.generation)
-        && ordered.asks_for_present(&view.request.scope, view.logged_at);
-    had_result || (is_same_order && may_answer)
-}
-
-/// Returns the minute of the first search of an order without a period, among the `earlier`
-/// requests for one of its `identifiers`. It applies to people whom only the repeated search has
-/// found. `generation` is the repetition's.
-pub(super) fn first_search_minute(
-    ordered: &OrderScope,
-    identifiers: &[SubjectPseudonym],
+/// Describes an earlier request as the approvers will find it in their log, once a request of this
+/// `order` and `generation` is entered. `changed_at` is the time of the latest retraction or undoing.
+pub(super) fn describe_entry(
+    view: &RequestView,
+    order: Option<Digest>,
     generation: u32,
-    earlier: &[RequestView],
-) -> Option<Minute> {
-    earlier
-        .iter()
-        .filter(|view| view.request.purpose == Purpose::Search && is_answered(view, generation))
-        .filter(|view| asks_about(view, identifiers))
-        .filter(|view| (ordered.from..ordered.to).contains(&view.logged_at))
-        .map(|view| view.logged_at.minute())
-        .min()
+    changed_at: Option<Timestamp>,
+) -> CaseEntry<'_> {
+    let is_replaced = view.state.is_open() && view.request.generation < generation;
+    let has_ended = view.state.is_end() && view.state != RequestState::NoData;
+    CaseEntry {
+        scope: &view.request.scope,
+        logged_at: view.logged_at,
+        is_search: view.request.purpose == Purpose::Search,
+        is_same_order: view
+            .case
+            .iter()
+            .any(|case| Some(case.ticket.order) == order),
+        is_released: !view.releases.is_empty(),
+        is_stopped: is_replaced || has_ended,
+        is_empty: view.selection.count == 0,
+        is_outdated: Some(view.logged_at) <= changed_at,
+    }
 }
 
 /// Returns the pseudonyms of the numbers and addresses by which a request for the current phone
 /// number has found its subjects. Other requests have none.
-fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> Vec<SubjectPseudonym> {
+fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> BTreeSet<SubjectPseudonym> {
     let is_current = entered
         .ordered
         .as_ref()
@@ -215,7 +213,7 @@ fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> Vec<SubjectPse
         .iter()
         .any(|line| line.categories == [Category::Phone]);
     if !is_current || !asks_for_number || entered.request.purpose == Purpose::Search {
-        return Vec::new();
+        return BTreeSet::new();
     }
 
     entered
@@ -235,15 +233,6 @@ fn asks_about(view: &RequestView, subjects: &[SubjectPseudonym]) -> bool {
         .any(|line| subjects.contains(&line.subject))
 }
 
-/// Returns whether an earlier request can fix the minute of a repetition with this `generation`.
-/// The approvers count the same requests. A later generation recalls an open one.
-fn is_answered(view: &RequestView, generation: u32) -> bool {
-    let is_ended = view.refusal.is_some()
-        || matches!(view.state, RequestState::Recalled | RequestState::Withdrawn)
-        || (view.state.is_open() && view.request.generation < generation);
-    !view.releases.is_empty() || (view.selection.count == 0 && !is_ended)
-}
-
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::case::{Awaited, CaseView};
@@ -252,7 +241,7 @@ mod tests {
     use bailiwick_policy::Policy;
     use bailiwick_testkit::parties::name;
     use bailiwick_testkit::requests::in_review;
-    use bailiwick_types::{Digest, Role, Slot};
+    use bailiwick_types::{Role, Slot};
 
     use super::*;
     use crate::entry::Entry;
@@ -404,6 +393,21 @@ mod tests {
             let expected = entered_on(opened_on).request.scope;
             assert_eq!(again.request.scope, expected, "{state}");
         }
+    }
+
+    /// A corrected order has added Bob and kept Ada's minute. A second correction names only him.
+    #[test]
+    fn a_subject_keeps_a_minute_that_came_from_an_entry_about_somebody_else() {
+        let bob = SubjectPseudonym([2; 16]);
+        let about_ada = logged(&entered_on(0), 0, RequestState::Delivered);
+        let mut about_bob = logged(&entered_on(0), 1, RequestState::Delivered);
+        about_bob.request.scope[0].subject = bob;
+
+        let mut again = entered_on(3);
+        again.request.scope[0].subject = bob;
+        let views = vec![about_bob.clone(), about_ada];
+        adapt_to(&mut again, views, Some(day(2)), &key());
+        assert_eq!(again.request.scope, about_bob.request.scope);
     }
 
     #[test]

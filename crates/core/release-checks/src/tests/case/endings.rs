@@ -272,6 +272,26 @@ fn an_objection_to_an_order_for_the_current_number_holds_in_every_minute() {
     assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
 }
 
+/// The request that was objected to has a line under the next pseudonym key, and the later one needs
+/// none.
+#[test]
+fn an_objection_holds_across_a_new_pseudonym_key() {
+    let mut story = Story::new();
+    let keys = pseudonym_key().with_successor(&[5; 32], NOON.minute());
+    let mut filing = for_current_number(&mut story, 1, NOON, NOON);
+    keys.cover(&mut filing.request.scope, &mut filing.request.salt);
+    assert_eq!(filing.request.scope.len(), 2);
+    story.world.pseudonyms = keys;
+
+    let first = story.submit_filing(filing);
+    story.log_statement(&first, "otto", Stated::EnforcingObjected);
+    log_recall(&mut story, &first);
+
+    let before = NOON.minus(Duration::from_mins(5));
+    let again = enter_for_current_number(&mut story, 2, before, before);
+    assert_eq!(refusal(&mut story, &again), Some(Reason::OrderEnded));
+}
+
 #[test]
 fn after_an_objection_a_request_for_fewer_current_numbers_goes_to_the_panel() {
     let mut story = Story::new();

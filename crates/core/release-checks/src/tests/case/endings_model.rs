@@ -20,7 +20,7 @@ use super::duplicates::{log_delivery, log_recall, log_release};
 use super::last_address::findings;
 use super::panel_refusals::panel_clears;
 use super::repetitions::log_steps;
-use super::story::{HOUR, Story, ending, revocation};
+use super::story::{HOUR, POLICY, Story, ending, revocation};
 use crate::earlier_requests::EarlierRequests;
 
 const SEEDS: u64 = 16;
@@ -56,6 +56,7 @@ struct Entry {
 /// A jurisdiction: its approver, and the model of its requests.
 struct Place {
     story: Story,
+    has_panel: bool,
     entries: Vec<Entry>,
     /// The orders with an objection whose request a restore has deleted.
     objected_before_restore: Vec<Order>,
@@ -77,6 +78,8 @@ enum Row {
     Ended,
     Duplicate,
     Panel,
+    /// The panel's row, under a policy without one.
+    WarnedReviewers,
     Reviewers,
 }
 
@@ -116,7 +119,11 @@ fn expected_row(
     } else if is_duplicate {
         Row::Duplicate
     } else if has_other_ending || place.objected_before_restore.contains(&order) {
-        Row::Panel
+        if place.has_panel {
+            Row::Panel
+        } else {
+            Row::WarnedReviewers
+        }
     } else {
         Row::Reviewers
     }
@@ -137,6 +144,9 @@ fn approvers_row(story: &mut Story, case: &Case) -> Row {
         Outcome::NeedsHuman {
             reason: Reason::OtherOrderEnded,
         } => Row::Panel,
+        Outcome::NeedsHuman {
+            reason: Reason::EndingForReviewers,
+        } => Row::WarnedReviewers,
         Outcome::Pass
         | Outcome::NeedsHuman {
             reason: Reason::AskedElsewhere | Reason::RepeatedAfterRetraction,
@@ -146,9 +156,15 @@ fn approvers_row(story: &mut Story, case: &Case) -> Row {
 }
 
 impl Place {
-    fn new() -> Self {
+    fn new(has_panel: bool) -> Self {
+        let mut story = Story::new();
+        if !has_panel {
+            let policy = POLICY.replace("rights-panel = 2", "");
+            story.world.use_policy(|_| policy.clone());
+        }
         Self {
-            story: Story::new(),
+            story,
+            has_panel,
             entries: Vec::new(),
             objected_before_restore: Vec::new(),
         }
@@ -352,7 +368,7 @@ fn play(seed: u64) -> (Vec<Row>, usize) {
     let mut history = History {
         seed,
         rng: StdRng::seed_from_u64(seed),
-        places: [Place::new(), Place::new()],
+        places: [Place::new(true), Place::new(seed.is_multiple_of(2))],
         endings: Vec::new(),
         leaves: Vec::new(),
     };
@@ -399,6 +415,6 @@ fn play(seed: u64) -> (Vec<Row>, usize) {
 fn the_table_decides_every_entry() {
     let (rows, answered): (Vec<_>, Vec<_>) = (0..SEEDS).map(play).unzip();
     let rows: BTreeSet<Row> = rows.into_iter().flatten().collect();
-    assert_eq!(rows.len(), 4, "the histories have reached only {rows:?}");
+    assert_eq!(rows.len(), 5, "the histories have reached only {rows:?}");
     assert!(answered.into_iter().sum::<usize>() > 4);
 }

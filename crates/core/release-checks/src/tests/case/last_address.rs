@@ -10,6 +10,7 @@ use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::retraction::RetractionPhase;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::{Outcome, Reason, RuleId};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::{Category, Minute, Role, Timestamp};
@@ -105,6 +106,19 @@ fn a_policy_decides_whether_it_is_identification_or_allowed_at_all() {
         };
         assert!(findings.iter().any(fails), "{setting}: {findings:?}");
     }
+}
+
+/// A later record moves the start of the window, so the objected one is not covered.
+#[test]
+fn an_objection_holds_although_the_last_address_has_another_window() {
+    let mut story = Story::new();
+    let first = enter(&mut story, 1, 10, 55);
+    story.log_statement(&first, "otto", Stated::EnforcingObjected);
+    log_recall(&mut story, &first);
+
+    let again = enter(&mut story, 2, 10, 50);
+    let is_ended = |(_, outcome): &(RuleId, Outcome)| matches!(outcome, Outcome::Fail { reason, .. } if *reason == Reason::OrderEnded);
+    assert!(findings(&mut story, &again).iter().any(is_ended));
 }
 
 pub(super) fn findings(story: &mut Story, case: &Case) -> Vec<(RuleId, Outcome)> {

@@ -448,8 +448,13 @@ fn an_order_without_a_period_asks_for_no_later_time() {
     assert_eq!(story.case_refusal(&ahead), beyond);
 }
 
-/// Enters an order for the current numbers of two accounts, with a line for each of `asked`.
 pub(super) fn enter_about(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]) -> Case {
+    let filing = about_accounts(story, salt, asked);
+    story.submit_filing(filing)
+}
+
+/// Returns an order for the current numbers of two accounts, with a line for each of `asked`.
+pub(super) fn about_accounts(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]) -> Filing {
     let mut filing = for_current_number(story, salt, NOON, NOON);
     let both = "\"account-1\", \"account-2\"";
     filing.order = filing.order.replace("\"account-1\"", both);
@@ -463,7 +468,7 @@ pub(super) fn enter_about(story: &mut Story, salt: u8, asked: &[(u8, Timestamp)]
     };
     filing.request.scope = asked.iter().map(line).collect();
     filing.request.scope.sort_by_key(|line| line.subject);
-    story.submit_filing(filing)
+    filing
 }
 
 /// Attack: a clerk enters two accounts at different times, and then both for the earlier one.
