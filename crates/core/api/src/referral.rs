@@ -37,6 +37,8 @@ shapes! {
         pub conduct: Option<String>,
         /// The earlier requests about the same people that this panel has refused.
         pub refusals: Vec<EarlierRefusal>,
+        /// The requests in the same case whose order has ended.
+        pub endings: Vec<EarlierEnding>,
         /// The reviewers' objections, the taking back of any, and the panel's votes so far.
         pub events: Vec<CaseEvent>,
         /// Whether the order or the clerk's findings could not be read, so that reasons may be
@@ -44,6 +46,19 @@ shapes! {
         pub lacks_order: bool,
         /// Whether the vaults did not list all earlier requests, so that reasons may be missing.
         pub lacks_requests: bool,
+    }
+
+    /// A request in the same case, and the statement that has ended its order.
+    #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+    pub struct EarlierEnding {
+        /// When the request was entered.
+        pub entered_at: Moment,
+        /// What was stated, such as `withdrawn`.
+        pub what: String,
+        /// Who has stated it.
+        pub by: Name,
+        /// When it was stated.
+        pub at: Moment,
     }
 
     /// A request that the rights panel has refused.
@@ -60,4 +75,4 @@ shapes! {
     }
 }
 
-redacted_debug!(PanelFile, Referral, EarlierRefusal);
+redacted_debug!(PanelFile, Referral, EarlierEnding, EarlierRefusal);

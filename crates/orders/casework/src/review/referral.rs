@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::cases::CaseEvent;
 use bailiwick_api::desk::OfRequest;
-use bailiwick_api::referral::{EarlierRefusal, Referral};
+use bailiwick_api::referral::{EarlierEnding, EarlierRefusal, Referral};
 use bailiwick_client::intake::{find_requests, read_request};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::approval::Decision;
@@ -101,7 +101,8 @@ pub fn explain(
     let mut earlier: Vec<&RequestView> = others.iter().collect();
     earlier.sort_by_key(|other| other.logged_at);
     let refusals: Vec<EarlierRefusal> = earlier
-        .into_iter()
+        .iter()
+        .copied()
         .filter(|other| {
             other.logged_at <= view.logged_at && shares_subject(&view.request, &other.request)
         })
@@ -117,7 +118,11 @@ pub fn explain(
     }
     let follows_withdrawal =
         entered.is_some_and(|entered| Some(entered.order.issued_at) <= entered.withdrawn_at);
-    if follows_withdrawal || others.iter().any(|other| has_ended(view, order, other)) {
+    let endings: Vec<EarlierEnding> = earlier
+        .iter()
+        .filter_map(|other| ending_in_case(view, order, other))
+        .collect();
+    if follows_withdrawal || !endings.is_empty() {
         found.push(Reason::OtherOrderEnded);
     }
 
@@ -149,6 +154,7 @@ pub fn explain(
             .collect(),
         conduct: order.and_then(|order| Some(order.offence.as_ref()?.label.clone())),
         refusals,
+        endings,
         events: events
             .iter()
             .filter(|event| is_dispute(event, events))
@@ -218,18 +224,26 @@ fn panel_refusal(view: &RequestView) -> Option<EarlierRefusal> {
     })
 }
 
-/// Returns whether `other` is of the same case as `view`, and its order has ended since `order` was
-/// issued. If that time is not known, any ending counts.
-fn has_ended(view: &RequestView, order: Option<&Order>, other: &RequestView) -> bool {
+/// Describes the ending of the order of `other`, if that is of the same case as `view` and has ended
+/// since `order` was issued. If that time is not known, any ending counts.
+fn ending_in_case(
+    view: &RequestView,
+    order: Option<&Order>,
+    other: &RequestView,
+) -> Option<EarlierEnding> {
     let is_of_case = other.request.authority == view.request.authority
         && is_same_reference(&other.request.reference, &view.request.reference);
     let latest = other
         .case
         .iter()
         .flat_map(|case| &case.statements)
-        .rfind(|said| said.what.ends_order() || said.what == Stated::Reinstated);
-    is_of_case
-        && latest.is_some_and(|said| {
-            said.what.ends_order() && order.is_none_or(|order| order.issued_at <= said.at)
-        })
+        .rfind(|said| said.what.ends_order() || said.what == Stated::Reinstated)?;
+    let is_since_issue = order.is_none_or(|order| order.issued_at <= latest.at);
+
+    (is_of_case && is_since_issue && latest.what.ends_order()).then(|| EarlierEnding {
+        entered_at: other.logged_at.into(),
+        what: latest.what.as_str().to_owned(),
+        by: latest.by.clone(),
+        at: latest.at.into(),
+    })
 }

@@ -2,7 +2,7 @@
 
 use bailiwick_answer::Language;
 use bailiwick_api::cases::CaseEvent;
-use bailiwick_api::referral::{EarlierRefusal, Referral};
+use bailiwick_api::referral::{EarlierEnding, EarlierRefusal, Referral};
 use bailiwick_policy::vocabulary::ProtectedSubject;
 use bailiwick_policy::{Reason, RuleId};
 use bailiwick_types::Name;
@@ -37,7 +37,9 @@ pub fn referral_sentences(
                     None => reason.to_owned(),
                 });
             }
-            Some(Reason::OtherOrderEnded) => sentences.push(language.of(ENDED).to_owned()),
+            Some(Reason::OtherOrderEnded) => {
+                sentences.push(describe_endings(language, &referral.endings))
+            }
             Some(reason) => sentences.push(reasons::reason(language, reason).to_owned()),
             None => sentences.push(describe_rule(language, words).to_owned()),
         }
@@ -73,6 +75,22 @@ fn describe_refusal(
         &refusal.reference,
         &reasons.join("; "),
     )
+}
+
+/// Says that an order in the case has ended, and which one if it has a request here.
+fn describe_endings(language: Language, endings: &[EarlierEnding]) -> String {
+    let mut sentences = vec![language.of(ENDED).to_owned()];
+    sentences.extend(endings.iter().map(|ending| {
+        ended_order(
+            language,
+            &moments::at(language, ending.entered_at.0),
+            ending.by.as_str(),
+            codes::statement(language, &ending.what),
+            &moments::at(language, ending.at.0),
+        )
+    }));
+    sentences.dedup();
+    sentences.join(" ")
 }
 
 fn describe_group(language: Language, word: &str) -> String {

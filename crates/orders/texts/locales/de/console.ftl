@@ -2372,6 +2372,7 @@ referral-conduct = Die Anordnung beschreibt sie als „{ $conduct }“.
 referral-objected = Ein Ausschussmitglied, { $who }, hat Einwand erhoben: { $reason }.
 referral-taken-back = { $who } hat diesen Einwand zurückgenommen.
 referral-vote = Ein Mitglied des Gremiums hat für die Ablehnung gestimmt. Deshalb muss das Gremium weiterhin entscheiden. Der Grund dieses Mitglieds: { $reason }.
+referral-ended-order = Zur Anordnung, die am { $entered } erfasst wurde: { $who } { $states } ({ $at }).
 referral-ended = In derselben Sache wurde eine Anordnung zurückgenommen, aufgehoben, beanstandet oder nicht rechtzeitig validiert. Prüfen Sie, ob diese hier noch gilt.
 referral-offence = Bei der Straftat geht es um Äußerungen oder um Politik, oder eine Richtlinie weist alle Fälle dieser Art oder aus diesem Staat dem Gremium zu.
 referral-emergency = Die Anordnung beruft sich auf einen Notfall. Prüfen Sie, ob es die erste Anordnung der unterzeichnenden Person ist und ob nur ein Anruf sie bestätigt.

@@ -2801,6 +2801,9 @@ referral-taken-back = { $who } has taken that objection back.
 # Values: $reason
 referral-vote = A member of the panel has voted to refuse, so the panel must still decide. That member's reason: { $reason }.
 
+# Values: $entered, $who, $states, $at
+referral-ended-order = About the order that was entered on { $entered }, { $who } { $states } ({ $at }).
+
 referral-ended = An order in the same case was withdrawn, annulled, objected to or not validated in time. Check that this one still stands.
 referral-offence = The offence concerns speech or is political, or a policy sends all cases of this kind or from this state to the panel.
 referral-emergency = The order claims an emergency. Check whether it is the officer's first order, and whether only a phone call confirms it.

@@ -2368,6 +2368,7 @@ referral-conduct = L'injonction la décrit ainsi : « { $conduct } ».
 referral-objected = Un membre d'un comité, { $who }, a émis une objection : { $reason }.
 referral-taken-back = { $who } a retiré cette objection.
 referral-vote = Un membre du collège a voté le refus. Le collège doit donc encore décider. Le motif de ce membre : { $reason }.
+referral-ended-order = Au sujet de l'injonction saisie le { $entered }, { $who } { $states } ({ $at }).
 referral-ended = Une injonction de la même affaire a été retirée, annulée, contestée ou n'a pas été validée à temps. Vérifiez que celle-ci est toujours en vigueur.
 referral-offence = L'infraction porte sur des propos ou sur la politique, ou bien les règles soumettent au collège toutes les affaires de ce type ou de cet État.
 referral-emergency = L'injonction invoque une urgence. Vérifiez s'il s'agit de la première injonction de son signataire, et si seul un appel la confirme.

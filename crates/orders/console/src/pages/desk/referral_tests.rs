@@ -182,6 +182,12 @@ async fn the_first_rule_does_not_hide_the_other_reasons() {
     ]) {
         assert!(reason.contains(text), "{text}: {reason}");
     }
+    for text in [
+        "About the order that was entered on 23 Dec 2026",
+        "mila states that the authority has withdrawn the order",
+    ] {
+        assert!(read[2].contains(text), "{text}: {read:?}");
+    }
 }
 
 #[tokio::test]
