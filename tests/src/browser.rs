@@ -293,6 +293,15 @@ impl Browser {
         })
     }
 
+    /// Deletes the cookies of the page that is shown, which ends its session.
+    ///
+    /// # Errors
+    /// Fails if the browser refuses.
+    pub async fn delete_cookies(&self) -> anyhow::Result<()> {
+        let deleted = self.session.call(Method::DELETE, "cookie", Value::Null);
+        deleted.await.map(drop)
+    }
+
     /// Sets the size of the viewport, in pixels.
     ///
     /// # Errors

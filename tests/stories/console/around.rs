@@ -59,6 +59,11 @@ impl Story<'_> {
             "the panel lacks the order: {read}"
         );
 
+        self.translated(&[("panel-request", first.as_str())])
+            .await?;
+        self.use_by_keys("button[value='en']").await?;
+        browser.find("html[lang='en']").await?;
+
         self.answer_checklist().await?;
         browser.find(SIGN).await?;
         self.inspect("panel-decision").await?;

@@ -135,7 +135,8 @@ impl Story<'_> {
         let pages = [("list", list.as_str()), ("case", case)];
         self.translated(&pages).await?;
         self.refuse(case).await?;
-        self.inspect("signature").await
+        self.inspect("signature").await?;
+        Box::pin(self.refuse_too_late(case)).await
     }
 
     async fn clerk_reads(&mut self, cluster: &Development) -> anyhow::Result<()> {

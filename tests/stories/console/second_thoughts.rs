@@ -15,7 +15,7 @@ use bailiwick_tests::development::Development;
 use bailiwick_tests::{Group, ending, eventually, rewrite};
 use serde_json::{Value, json};
 
-use super::{LOGGED, PATIENCE, SIGN, Story, passkey, said};
+use super::{DEVELOPMENT, LOGGED, PATIENCE, SIGN, Story, passkey, said};
 
 const REVIEWER: &str = "anna";
 const COLLEAGUE: &str = "ben";
@@ -154,6 +154,36 @@ impl Story<'_> {
 
     /// Starts to refuse a case, up to the page that asks for the signature.
     pub(crate) async fn refuse(&self, case: &str) -> anyhow::Result<()> {
+        self.write_refusal(case).await?;
+        self.use_by_keys(REFUSE).await?;
+        self.browser.find(SIGN).await.map(drop)
+    }
+
+    /// Sends a refusal after the session has ended. The page says so in each language, and the text
+    /// is still there after signing in.
+    pub(crate) async fn refuse_too_late(&mut self, case: &str) -> anyhow::Result<()> {
+        let browser = self.browser;
+        self.write_refusal(case).await?;
+        browser.delete_cookies().await?;
+        self.use_by_keys(REFUSE).await?;
+        browser.find(DEVELOPMENT).await?;
+
+        let read = browser.find("main").await?.text().await?;
+        ensure!(read.contains("Your decision was not recorded"), "{read}");
+        self.inspect("session ended").await?;
+        let page = browser.script("return location.href;", json!([])).await?;
+        let page = page.as_str().context("an address")?;
+        self.translated(&[("session ended", page)]).await?;
+
+        self.use_by_keys(DEVELOPMENT).await?;
+        browser.find(REASON).await?;
+        let kept = "return document.querySelector('#objection').value;";
+        let kept = browser.script(kept, json!([])).await?;
+        ensure!(kept == OBJECTION, "the form has {kept}");
+        Ok(())
+    }
+
+    async fn write_refusal(&self, case: &str) -> anyhow::Result<()> {
         self.wait_for(case, REASON).await?;
         self.unfold(REASON).await?;
         self.browser.find(REASON).await?.click().await?;
@@ -163,9 +193,7 @@ impl Story<'_> {
             .find("#objection")
             .await?
             .write(OBJECTION)
-            .await?;
-        self.use_by_keys(REFUSE).await?;
-        self.browser.find(SIGN).await.map(drop)
+            .await
     }
 
     async fn sign(&self) -> anyhow::Result<()> {
