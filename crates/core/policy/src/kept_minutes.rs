@@ -20,21 +20,29 @@ pub struct CaseEntry<'a> {
     pub is_search: bool,
     /// Whether it has the same order.
     pub is_same_order: bool,
-    /// Whether an approver has released it, or cleared its denial.
-    pub is_released: bool,
-    /// Whether it was refused or recalled, or has lapsed.
-    pub is_stopped: bool,
-    /// Whether it has selected no records.
-    pub is_empty: bool,
+    /// What has become of it.
+    pub progress: Progress,
     /// Whether a retraction has taken effect, or was undone, since its entry.
     pub is_outdated: bool,
 }
 
+/// How far an earlier request has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Progress {
+    /// It may still be answered.
+    Open,
+    /// An approver has released it, or cleared its denial.
+    Released,
+    /// It has ended without records and without a release, as denials did up to 1.7.0.
+    Denied,
+    /// It was refused or recalled, or has lapsed, without a release.
+    Stopped,
+}
+
 impl CaseEntry<'_> {
-    /// Returns whether the authority may repeat it because its result is outdated. Up to 1.7.0, a
-    /// denial had no release.
+    /// Returns whether the authority may repeat it because its result is outdated.
     fn has_outdated_result(&self) -> bool {
-        self.is_outdated && (self.is_released || (self.is_empty && !self.is_stopped))
+        self.is_outdated && matches!(self.progress, Progress::Released | Progress::Denied)
     }
 
     /// Returns the minute of an outdated search that was entered while `ordered` was valid.
@@ -45,13 +53,14 @@ impl CaseEntry<'_> {
 
     /// Returns how the request binds the order, if it does.
     fn bond(&self) -> Option<Bond> {
-        match (self.is_same_order, self.has_outdated_result()) {
+        match self.progress {
             _ if self.is_search => None,
-            (true, true) => Some(Bond::Answered),
-            (true, false) if self.is_released => Some(Bond::Answered),
-            (true, false) if !self.is_stopped => Some(Bond::Open),
-            (false, true) => Some(Bond::Corrected),
-            (_, false) => None,
+            _ if !self.is_same_order => self.has_outdated_result().then_some(Bond::Corrected),
+            Progress::Released => Some(Bond::Released),
+            Progress::Denied => Some(Bond::Denied),
+            Progress::Open if self.is_outdated => Some(Bond::OpenBeforeRetraction),
+            Progress::Open => Some(Bond::Open),
+            Progress::Stopped => None,
         }
     }
 }
@@ -59,12 +68,16 @@ impl CaseEntry<'_> {
 /// How an earlier request binds an order to its minutes. The strongest comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Bond {
-    /// It has answered the order.
-    Answered,
-    /// It may still answer the order.
-    Open,
+    /// Approvers have accepted its minutes for this order.
+    Released,
+    /// It has answered this order, but only a vault says so.
+    Denied,
+    /// It may still answer this order, and was free to choose its minutes.
+    OpenBeforeRetraction,
     /// It has answered another order of the case before a retraction, and this one may repeat that.
     Corrected,
+    /// It may still answer this order.
+    Open,
 }
 
 /// Returns the minute of the first search for one of the `identifiers` that an order may repeat.
@@ -132,7 +145,8 @@ impl KeptMinutes {
         let mut is_contested = false;
         for (bond, line) in lines {
             let minute = *by_subject.entry(line.subject).or_insert(line.from);
-            is_contested |= bond == Bond::Open && minute != line.from;
+            let is_open = matches!(bond, Bond::Open | Bond::OpenBeforeRetraction);
+            is_contested |= is_open && minute != line.from;
         }
 
         Self {
@@ -151,8 +165,8 @@ impl KeptMinutes {
         }
     }
 
-    /// Returns whether an open entry has another minute for a subject than a further entry. One of
-    /// them is about to be refused, and until then it is unknown which minute counts.
+    /// Returns whether an open entry has another minute for a subject than a further entry. Either
+    /// may be invalid, so no minute is safe until that entry has ended or is released.
     pub fn is_contested(&self) -> bool {
         self.is_contested
     }

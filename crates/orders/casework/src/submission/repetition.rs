@@ -8,7 +8,7 @@ use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
-use bailiwick_policy::kept_minutes::{CaseEntry, KeptMinutes};
+use bailiwick_policy::kept_minutes::{CaseEntry, KeptMinutes, Progress};
 use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{
     Category, Digest, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp,
@@ -183,8 +183,13 @@ pub(super) fn describe_entry(
     generation: u32,
     changed_at: Option<Timestamp>,
 ) -> CaseEntry<'_> {
-    let is_replaced = view.state.is_open() && view.request.generation < generation;
-    let has_ended = view.state.is_end() && view.state != RequestState::NoData;
+    let progress = match view.state {
+        _ if !view.releases.is_empty() => Progress::Released,
+        RequestState::NoData => Progress::Denied,
+        // A later generation recalls an open request.
+        state if state.is_open() && generation <= view.request.generation => Progress::Open,
+        _ => Progress::Stopped,
+    };
     CaseEntry {
         scope: &view.request.scope,
         logged_at: view.logged_at,
@@ -193,9 +198,7 @@ pub(super) fn describe_entry(
             .case
             .iter()
             .any(|case| Some(case.ticket.order) == order),
-        is_released: !view.releases.is_empty(),
-        is_stopped: is_replaced || has_ended,
-        is_empty: view.selection.count == 0,
+        progress,
         is_outdated: Some(view.logged_at) <= changed_at,
     }
 }

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_policy::is_same_reference;
-use bailiwick_policy::kept_minutes::CaseEntry;
+use bailiwick_policy::kept_minutes::{CaseEntry, Progress};
 use bailiwick_types::RequestId;
 
 use super::{EarlierRequest, EarlierRequests, has_same_order, requests_logged_before};
@@ -20,6 +20,32 @@ use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
 
 impl EarlierRequest {
+    /// Returns how far the request had come at `place`.
+    ///
+    /// # Security
+    /// The log does not show a denial without a release. The vault's word counts only for a request
+    /// that has selected no records, so a lie cannot have records of two minutes released.
+    fn progress(&self, history: &RequestHistory, place: LeafPlace) -> Progress {
+        let stops = [history.refusal().map(|(_, at)| at), history.recall()];
+        let is_before = |leaf: &LeafPlace| leaf.index < place.index;
+        let is_unanswerable = self.is_said_to_have_ended || self.not_after <= place.logged_at;
+        let has_no_end_in_log = stops == [None, None] && history.releases().is_empty();
+
+        if history
+            .releases()
+            .iter()
+            .any(|release| is_before(&release.place))
+        {
+            Progress::Released
+        } else if stops.iter().flatten().any(is_before) {
+            Progress::Stopped
+        } else if history.has_selected_nothing() && is_unanswerable && has_no_end_in_log {
+            Progress::Denied
+        } else {
+            Progress::Open
+        }
+    }
+
     fn is_of_case(&self, request: &DisclosureRequest) -> bool {
         self.forum == request.forum
             && self.authority == request.authority
@@ -65,9 +91,7 @@ impl EarlierRequests {
                     logged_at: logged.logged_at,
                     is_search: self.is_search(id),
                     is_same_order,
-                    is_released: is_released(history, place),
-                    is_stopped: is_stopped(history, place),
-                    is_empty: history.has_selected_nothing(),
+                    progress: earlier.progress(history, place),
                     is_outdated,
                 };
                 entries.insert(logged.index, entry);
@@ -106,21 +130,4 @@ impl EarlierRequests {
 
         None
     }
-}
-
-/// Returns whether, before `place`, an approver has released a request, or cleared its denial.
-fn is_released(history: &RequestHistory, place: LeafPlace) -> bool {
-    history
-        .releases()
-        .iter()
-        .any(|release| release.place.index < place.index)
-}
-
-/// Returns whether, before `place`, a request was refused or recalled, or has lapsed.
-fn is_stopped(history: &RequestHistory, place: LeafPlace) -> bool {
-    let refused_at = history.refusal().map(|(_, place)| place);
-    [refused_at, history.recall()]
-        .into_iter()
-        .flatten()
-        .any(|end| end.index < place.index)
 }

@@ -52,7 +52,7 @@ fn refusal(story: &mut Story, case: &Case) -> Option<Reason> {
 }
 
 /// Enters an order that is answered, or that ends without records.
-fn enter_with_result(story: &mut Story, filing: Filing, has_records: bool) -> Case {
+pub(super) fn enter_with_result(story: &mut Story, filing: Filing, has_records: bool) -> Case {
     let (request, ticket) = story.seal(filing);
     let mut first = story.world.find(&request);
     if !has_records {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::retraction::RetractionPhase::InEffect;
 use bailiwick_policy::Order;
-use bailiwick_policy::kept_minutes::{CaseEntry, KeptMinutes};
+use bailiwick_policy::kept_minutes::{CaseEntry, KeptMinutes, Progress};
 use bailiwick_types::{Digest, Minute, Role, Timestamp};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
@@ -27,16 +27,9 @@ struct Entry {
     asked: Vec<(u8, Timestamp)>,
     logged_at: Timestamp,
     is_accepted: bool,
-    is_released: bool,
-    is_stopped: bool,
+    progress: Progress,
     is_before_retraction: bool,
     logged: Case,
-}
-
-impl Entry {
-    fn is_open(&self) -> bool {
-        !self.is_released && !self.is_stopped
-    }
 }
 
 struct History {
@@ -69,26 +62,27 @@ impl History {
             asked,
             logged_at: story.world.now,
             is_accepted,
-            is_released: false,
-            is_stopped: false,
+            progress: Progress::Open,
             is_before_retraction: false,
             logged,
         });
         is_accepted
     }
 
-    /// Enters the minutes that intake would choose, once the vault has logged all refusals.
-    fn enter_honestly(&mut self, salt: u8, order: u8, accounts: &[u8]) {
+    fn recall_where(&mut self, is_meant: impl Fn(&Entry) -> bool) {
         for entry in &mut self.entries {
-            if entry.is_open() && !entry.is_accepted {
+            if entry.progress == Progress::Open && is_meant(entry) {
                 log_recall(&mut self.story, &entry.logged);
-                entry.is_stopped = true;
+                entry.progress = Progress::Stopped;
             }
         }
+    }
 
+    /// Returns the minutes that intake would choose.
+    fn kept_minutes(&mut self, order: u8, accounts: &[u8]) -> KeptMinutes {
         let now = self.story.world.now;
         let present: Vec<_> = accounts.iter().map(|account| (*account, now)).collect();
-        let filing = about_accounts(&mut self.story, salt, &present);
+        let filing = about_accounts(&mut self.story, 0, &present);
         let text = filing
             .order
             .replace("DOCUMENTS", &Digest([0; 32]).to_string());
@@ -101,14 +95,28 @@ impl History {
                 logged_at: entry.logged_at,
                 is_search: false,
                 is_same_order: entry.order == order,
-                is_released: entry.is_released,
-                is_stopped: entry.is_stopped,
-                is_empty: entry.logged.selection.count == 0,
+                progress: entry.progress,
                 is_outdated: entry.is_before_retraction,
             })
             .collect();
-        let kept = KeptMinutes::find(&ordered, &filing.request.scope, &BTreeSet::new(), &entries);
+        KeptMinutes::find(&ordered, &filing.request.scope, &BTreeSet::new(), &entries)
+    }
 
+    /// Enters an order as intake would, once the vault has logged all refusals. If an open entry
+    /// disagrees with an answer that the order corrects, the clerk must first recall it.
+    fn enter_honestly(&mut self, salt: u8, order: u8, accounts: &[u8]) {
+        self.recall_where(|entry| !entry.is_accepted);
+        if self.kept_minutes(order, accounts).is_contested() {
+            let is_corrected = |entry: &Entry| {
+                entry.order != order
+                    && entry.is_before_retraction
+                    && entry.progress == Progress::Released
+            };
+            assert!(self.entries.iter().any(is_corrected), "seed {}", self.seed);
+            self.recall_where(|entry| entry.order == order);
+        }
+
+        let (kept, now) = (self.kept_minutes(order, accounts), self.story.world.now);
         let time_for = |account: u8| {
             kept.for_subject(subject(account))
                 .map_or(now, Minute::start)
@@ -121,10 +129,15 @@ impl History {
         assert!(is_accepted, "seed {}, step {salt}", self.seed);
     }
 
-    /// Enters any minutes that have occurred, or one near the present.
+    /// Enters any minutes that have occurred, one near the present, or one that is yet to come.
     fn enter_dishonestly(&mut self, salt: u8, order: u8, accounts: &[u8]) {
         let now = self.story.world.now;
-        let mut times = vec![now, now, now.minus(Duration::from_mins(3))];
+        let mut times = vec![
+            now,
+            now,
+            now.minus(Duration::from_mins(3)),
+            now.plus(Duration::from_mins(20)),
+        ];
         times.extend(self.entries.iter().map(|entry| entry.asked[0].1));
         let asked = accounts
             .iter()
@@ -136,7 +149,7 @@ impl History {
     /// Releases or recalls an open request. Reviewers approve whatever approvers accept.
     fn finish_one(&mut self) {
         let open: Vec<usize> = (0..self.entries.len())
-            .filter(|index| self.entries[*index].is_open())
+            .filter(|index| self.entries[*index].progress == Progress::Open)
             .collect();
         let Some(&index) = open.choose(&mut self.rng) else {
             return;
@@ -145,12 +158,12 @@ impl History {
         let entry = &mut self.entries[index];
         if !entry.is_accepted || self.rng.random_bool(0.5) {
             log_recall(&mut self.story, &entry.logged);
-            entry.is_stopped = true;
+            entry.progress = Progress::Stopped;
             return;
         }
 
         log_release(&mut self.story, &entry.logged);
-        entry.is_released = true;
+        entry.progress = Progress::Released;
         for (account, at) in &entry.asked {
             if let Some(first) = self.opened.insert((entry.order, *account), at.minute()) {
                 assert_eq!(first, at.minute(), "seed {}, entry {index}", self.seed);

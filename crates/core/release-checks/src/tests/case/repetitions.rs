@@ -19,6 +19,7 @@ use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 use super::super::retractions::agreed;
 use super::super::world::{Case, NOON, name, seat, signing_key, subject};
 use super::duplicates::{log_recall, log_release};
+use super::endings::enter_with_result;
 use super::last_address::findings;
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, Story, register};
@@ -546,6 +547,41 @@ fn a_searchs_minute_binds_a_request_that_names_only_the_account() {
     let alone = enter_for_current_number(&mut story, 3, late, late);
     let beyond = CaseRefusal::Beyond("scope.window");
     assert_eq!(story.case_refusal(&alone), beyond);
+}
+
+/// Attack: a clerk enters a corrected order twice for the present, before the first is refused.
+#[test]
+fn a_second_entry_does_not_free_a_corrected_order_from_the_first_answers_minute() {
+    let mut story = Story::new();
+    let answered = enter_for_current_number(&mut story, 1, NOON, NOON);
+    log_release(&mut story, &answered);
+    log_steps(&mut story, 1, &[InEffect]);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    for salt in [2, 3] {
+        let mut filing = for_current_number(&mut story, salt, late, late);
+        filing.attachments = vec![Digest([2; 32])];
+        let corrected = story.submit_filing(filing);
+        let beyond = CaseRefusal::Beyond("scope.window");
+        assert_eq!(story.case_refusal(&corrected), beyond, "{salt}");
+    }
+}
+
+/// Release 1.7.0 gave a denied order a new minute each time, and logged no release for it.
+#[test]
+fn old_denials_for_two_minutes_do_not_lock_their_order_out() {
+    let mut story = Story::new();
+    for (salt, at) in [(1, NOON), (2, NOON.plus(HOUR))] {
+        story.world.now = at;
+        let filing = for_current_number(&mut story, salt, at, at);
+        enter_with_result(&mut story, filing, false);
+    }
+    log_steps(&mut story, 1, &[InEffect]);
+
+    story.world.now = NOON.plus(5 * HOUR);
+    let again = enter_for_current_number(&mut story, 3, NOON, NOON);
+    assert!(is_repetition(&mut story, &again));
 }
 
 /// Attack: a clerk adds an account to an answered order's second entry, and then enters it alone.
