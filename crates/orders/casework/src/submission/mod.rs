@@ -39,7 +39,7 @@ use bailiwick_types::{Jurisdiction, RequestId, ShardId, Timestamp};
 use futures::future::BoxFuture;
 
 use crate::confirmations::ConfirmationLookup;
-use crate::cover_note::{BoundNote, CoverNote};
+use crate::cover_note::CoverNote;
 use crate::custody::check_marks;
 use crate::declared_thefts::ask_partition;
 use crate::entered_before::{EnteredBefore, complete, withdraw_unsigned};
@@ -265,9 +265,6 @@ pub fn submit<'a>(
 
         warnings.extend(recipient_warning(options.trust, &entered.request));
         warnings.extend(doubtful_accounts_warning(&entered));
-        if extensions.is_none() && note.as_ref().is_some_and(BoundNote::is_narrowed) {
-            warnings.push(Warning::NeedsCurrentRecipient);
-        }
 
         let attachments = SealedAttachments::seal(&entered, files, options.forum_policy)?;
 

@@ -49,13 +49,6 @@ pub enum Warning {
         "the vaults did not get the request's aliases ({0}), so the quarterly report may count a user twice"
     )]
     AliasesMissing(CallFailure),
-    /// The answer must be narrowed, and only its cover note keeps an older recipient from opening
-    /// it.
-    #[error(
-        "the vaults have not been upgraded yet. Open this request only with the current release, because an earlier \
-         one cannot leave out the records that the order does not ask for"
-    )]
-    NeedsCurrentRecipient,
     /// The vaults did not keep the cover note. The text gives the cause and the remedy.
     #[error("{0}")]
     CoverNote(String),
@@ -83,7 +76,6 @@ impl Warning {
             Self::BeforeRestore(_) => "before_restore",
             Self::NeedsTimeOfIssue => "needs_time_of_issue",
             Self::AliasesMissing(_) => "aliases_missing",
-            Self::NeedsCurrentRecipient => "needs_current_recipient",
             Self::CoverNote(_) => "cover_note_missing",
             Self::MissingFiles { .. } => "files_missing",
         }
