@@ -31,9 +31,10 @@ pub struct CaseEntry<'a> {
 pub enum Progress {
     /// It may still be answered.
     Open,
-    /// An approver has released it, or cleared its denial.
+    /// An approver has released its records.
     Released,
-    /// It has ended without records and without a release, as denials did up to 1.7.0.
+    /// It has no records. An approver has cleared its denial, or it has ended without that, as
+    /// denials did up to 1.7.0.
     Denied,
     /// It was refused or recalled, or has lapsed, without a release.
     Stopped,
@@ -68,9 +69,9 @@ impl CaseEntry<'_> {
 /// How an earlier request binds an order to its minutes. The strongest comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Bond {
-    /// Approvers have accepted its minutes for this order.
+    /// It has opened records under this order.
     Released,
-    /// It has answered this order, but only a vault says so.
+    /// It has answered this order without records.
     Denied,
     /// It may still answer this order, and was free to choose its minutes.
     OpenBeforeRetraction,

@@ -184,7 +184,8 @@ pub(super) fn describe_entry(
     changed_at: Option<Timestamp>,
 ) -> CaseEntry<'_> {
     let progress = match view.state {
-        _ if !view.releases.is_empty() => Progress::Released,
+        _ if !view.releases.is_empty() && view.selection.count > 0 => Progress::Released,
+        _ if !view.releases.is_empty() => Progress::Denied,
         RequestState::NoData => Progress::Denied,
         // A later generation recalls an open request.
         state if state.is_open() && generation <= view.request.generation => Progress::Open,

@@ -28,19 +28,20 @@ impl EarlierRequest {
     fn progress(&self, history: &RequestHistory, place: LeafPlace) -> Progress {
         let stops = [history.refusal().map(|(_, at)| at), history.recall()];
         let is_before = |leaf: &LeafPlace| leaf.index < place.index;
-        let is_unanswerable = self.is_said_to_have_ended || self.not_after <= place.logged_at;
-        let has_no_end_in_log = stops == [None, None] && history.releases().is_empty();
-
-        if history
+        let is_released = history
             .releases()
             .iter()
-            .any(|release| is_before(&release.place))
-        {
+            .any(|release| is_before(&release.place));
+        let has_ended_silently = stops == [None, None]
+            && history.releases().is_empty()
+            && (self.is_said_to_have_ended || self.not_after <= place.logged_at);
+
+        if history.has_selected_nothing() && (is_released || has_ended_silently) {
+            Progress::Denied
+        } else if is_released {
             Progress::Released
         } else if stops.iter().flatten().any(is_before) {
             Progress::Stopped
-        } else if history.has_selected_nothing() && is_unanswerable && has_no_end_in_log {
-            Progress::Denied
         } else {
             Progress::Open
         }

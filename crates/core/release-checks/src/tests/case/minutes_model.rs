@@ -110,7 +110,7 @@ impl History {
             let is_corrected = |entry: &Entry| {
                 entry.order != order
                     && entry.is_before_retraction
-                    && entry.progress == Progress::Released
+                    && matches!(entry.progress, Progress::Released | Progress::Denied)
             };
             assert!(self.entries.iter().any(is_corrected), "seed {}", self.seed);
             self.recall_where(|entry| entry.order == order);
@@ -163,7 +163,10 @@ impl History {
         }
 
         log_release(&mut self.story, &entry.logged);
-        entry.progress = Progress::Released;
+        entry.progress = match entry.logged.selection.count {
+            0 => Progress::Denied,
+            _ => Progress::Released,
+        };
         for (account, at) in &entry.asked {
             if let Some(first) = self.opened.insert((entry.order, *account), at.minute()) {
                 assert_eq!(first, at.minute(), "seed {}, entry {index}", self.seed);

@@ -568,6 +568,25 @@ fn a_second_entry_does_not_free_a_corrected_order_from_the_first_answers_minute(
     }
 }
 
+/// Attack: a vault keeps a denial back until the order has opened records of another minute.
+#[test]
+fn released_records_outrank_a_denial_that_was_cleared_later() {
+    let mut story = Story::new();
+    let filing = for_current_number(&mut story, 1, NOON, NOON);
+    let denied = enter_with_result(&mut story, filing, false);
+
+    let later = NOON.plus(HOUR);
+    story.world.now = later;
+    let opened = enter_for_current_number(&mut story, 2, later, later);
+    log_release(&mut story, &opened);
+    log_release(&mut story, &denied);
+
+    story.world.now = NOON.plus(5 * HOUR);
+    let again = enter_for_current_number(&mut story, 3, NOON, NOON);
+    let beyond = CaseRefusal::Beyond("scope.window");
+    assert_eq!(story.case_refusal(&again), beyond);
+}
+
 /// Release 1.7.0 gave a denied order a new minute each time, and logged no release for it.
 #[test]
 fn old_denials_for_two_minutes_do_not_lock_their_order_out() {
