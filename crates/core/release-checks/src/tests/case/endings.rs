@@ -55,9 +55,7 @@ fn refusal(story: &mut Story, case: &Case) -> Option<Reason> {
 pub(super) fn enter_with_result(story: &mut Story, filing: Filing, has_records: bool) -> Case {
     let (request, ticket) = story.seal(filing);
     let mut first = story.world.find(&request);
-    if !has_records {
-        first.selection.count = 0;
-    }
+    first.selection.count = u32::from(has_records);
     story.submit_selection(&first, ticket);
 
     if has_records {

@@ -577,8 +577,8 @@ fn released_records_outrank_a_denial_that_was_cleared_later() {
 
     let later = NOON.plus(HOUR);
     story.world.now = later;
-    let opened = enter_for_current_number(&mut story, 2, later, later);
-    log_release(&mut story, &opened);
+    let filing = for_current_number(&mut story, 2, later, later);
+    enter_with_result(&mut story, filing, true);
     log_release(&mut story, &denied);
 
     story.world.now = NOON.plus(5 * HOUR);
