@@ -8,10 +8,11 @@ import hashlib
 import json
 import re
 import shutil
+from pathlib import Path
 
 import follow
 from follow import REPOSITORY, require
-from installation import COMMITTEES, DAY, HOUR, PATIENCE, prepare_machine
+from installation import COMMITTEES, DAY, HOUR, PATIENCE, Installation, prepare_machine
 from procedures import YEAR, Procedures
 
 ACCOUNT, NUMBER, ADDRESS = "sanne", "+31612345678", "185.107.80.93"
@@ -26,6 +27,26 @@ keys = []
 callback_contact = "{CONTACT}"
 """
 SCAN = b"An invented order\n"
+
+
+def read_files(folder: Path) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def check_disks(cluster: Installation, ids: list[bytes], secrets: list[bytes]) -> dict[Path, bytes]:
+    """Stops one vault at a time, and checks that its disk has all ids and no secret. Returns all files."""
+    all_files = {}
+    for name in cluster.office("vault"):
+        units = cluster.stop(name)
+        files = read_files(cluster.hosts[name].path("/var/lib/bailiwick"))
+        disk = b"".join(files.values())
+        require(all(record in disk for record in ids), f"the search does not see the records on {name}")
+        require(not any(secret in disk for secret in secrets), f"{name} has a value in the clear")
+        for unit in units:
+            cluster.start(name, unit)
+        cluster.wait_until_healthy()
+        all_files |= files
+    return all_files
 
 
 class Defaults(Procedures):
@@ -75,16 +96,7 @@ class Defaults(Procedures):
         ids = [bytes.fromhex(record["record"].replace("-", "")) for record in records]
         require(len(ids) == 2, f"the account has {records}")
 
-        secrets = [ACCOUNT.encode(), NUMBER[1:].encode(), ADDRESS.encode()]
-        for name in self.office("vault"):
-            units = self.stop(name)
-            files = self.hosts[name].path("/var/lib/bailiwick").rglob("*")
-            disk = b"".join(path.read_bytes() for path in files if path.is_file())
-            require(all(record in disk for record in ids), f"the search does not see the records on {name}")
-            require(not any(secret in disk for secret in secrets), f"{name} has a value in the clear")
-            for unit in units:
-                self.hosts[name].start(unit)
-            self.wait_until_healthy()
+        check_disks(self, ids, [ACCOUNT.encode(), NUMBER[1:].encode(), ADDRESS.encode()])
 
     def answer_paper_order(self, reference: str) -> list[str]:
         """Takes an order for the last hour from its transcription to its answer, and returns the opened values."""

@@ -12,7 +12,9 @@ import follow
 import mail_server
 from bucket import Bucket
 from consoles import Consoles, Order, court_order, european_order
+from court import DAY, from_now
 from follow import PROGRAM, WORK, Host, Reader, Step, require, wait_for
+from guesses import Record
 from managed_hosts import PLAYBOOKS, Administrator, Systemd, prepare
 from traffic import OWN_ADDRESS, in_background
 
@@ -74,6 +76,8 @@ class FirstDay:
         self.steps = follow.read_guide("../deploy/ansible/README.md")
         self.followed: list[Step] = []
         self.invitations: dict[str, list[tuple[str, str, str]]] = {}
+        # The stored records, each with the id that the backend was told. An import prints no ids.
+        self.records: dict[Record, bytes | None] = {}
 
     def step(self, words: str) -> list[Step]:
         """Returns the README's commands that have these words, and counts them as typed."""
@@ -218,8 +222,15 @@ class FirstDay:
 
     def store_number(self, number: int) -> None:
         user = court_order(number).user
-        record = f"--account {user.account} --residence FR --phone {user.number}"
-        self.check("backend-1", f"bailiwick record put {record} --at $(date -u -d '30 days ago' +%FT%TZ)")
+        self.put(Record(user.account, user.number, from_now(-30 * DAY)), f"--residence FR --phone {user.number}")
+
+    def put(self, record: Record, options: str) -> None:
+        command = f"bailiwick record put --account {record.account} {options} --at {record.time}"
+        code, output = self.hosts["backend-1"].run(command)
+        print(f"backend-1$ {command}\n{output}", end="")
+        stored = re.search(r"^stored in FR: ([0-9a-f-]+)", output, re.M)
+        require(code == 0 and stored, "the record is not stored")
+        self.records[record] = bytes.fromhex(stored[1].replace("-", ""))
 
     def answer_order(self, number: int) -> None:
         self.answer(court_order(number), COURT_ADDRESS)
@@ -228,11 +239,14 @@ class FirstDay:
         """A user in a state without a policy has a row and a login, and that state's court asks for her number."""
         order = european_order()
         user = order.user
-        row = f"{user.account},{user.state},{user.number},$(date -u -d '30 days ago' +%FT%TZ)"
+        number = Record(user.account, user.number, from_now(-30 * DAY))
+        row = f"{user.account},{user.state},{user.number},{number.time}"
         self.check("backend-1", f"""printf '%s\\n' account,residence,number,since "{row}" >numbers.csv""")
         self.check("backend-1", "bailiwick record import numbers.csv --numbers")
-        login = f"--address 185.107.80.93 --port {user.port} --transport tcp --event login --at $(date -u +%FT%TZ)"
-        self.check("backend-1", f"bailiwick record put --account {user.account} --residence {user.state} {login}")
+        self.records[number] = None
+        login = Record(user.account, "185.107.80.93", from_now(0), user.port)
+        options = f"--address {login.value} --port {login.port} --transport tcp --event login"
+        self.put(login, f"--residence {user.state} {options}")
         self.answer(order, DUTCH_ADDRESS)
 
     def answer(self, order: Order, court: str) -> None:

@@ -25,22 +25,31 @@ SHARED = Path("/mnt")
 BACKUPS = SHARED / "backups/bailiwick"
 
 
-def prepare_machine():
-    """Makes the network and the shared folder. Only the program runs under the moved clock."""
+def copy_faketime(folder):
     roots = [REPOSITORY / "target/tools/libfaketime", Path("/")]
     libraries = [path for root in roots for path in root.glob("usr/lib/*/faketime/libfaketimeMT.so.1")]
     require(libraries, "libfaketime is missing: run `bash .ci/tools`")
+    shutil.copy(libraries[0], folder / "faketime.so")
+
+
+def write_wrapper(file, program, libraries=f"{SHARED}/faketime.so"):
+    """Writes a script that runs a program under the moved clock."""
+    file.write_text(
+        f"#!/bin/sh\nexport LD_PRELOAD={libraries} FAKETIME_TIMESTAMP_FILE={SHARED}/clock FAKETIME_NO_CACHE=1\n"
+        f'export FAKETIME_DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1\nexec {program} "$@"\n'
+    )
+    file.chmod(0o755)
+
+
+def prepare_machine():
+    """Makes the network and the shared folder. Only the program runs under the moved clock."""
     os.umask(0o022)
     ip("link add hub type bridge")
     ip("link set hub up")
     (WORK / "shared").mkdir(parents=True, exist_ok=True)
-    shutil.copy(libraries[0], WORK / "shared/faketime.so")
+    copy_faketime(WORK / "shared")
     (WORK / "shared/bailiwick").touch()
-    (WORK / "shared/wrapper").write_text(
-        f"#!/bin/sh\nexport LD_PRELOAD={SHARED}/faketime.so FAKETIME_TIMESTAMP_FILE={SHARED}/clock FAKETIME_NO_CACHE=1\n"
-        f'export FAKETIME_DONT_FAKE_MONOTONIC=1 NO_FAKE_STAT=1\nexec {SHARED}/bailiwick "$@"\n'
-    )
-    (WORK / "shared/wrapper").chmod(0o755)
+    write_wrapper(WORK / "shared/wrapper", SHARED / "bailiwick")
     for source, target in [(follow.PROGRAM, WORK / "shared/bailiwick"), (WORK / "shared", SHARED)]:
         subprocess.run(["mount", "--rbind", source, target], check=True)
 
@@ -213,6 +222,9 @@ class Installation:
         user = follow.USERS[settings["User"]]
         prefix = f"setpriv --reuid={user} --regid={user} --clear-groups " if follow.HAS_USERS else ""
         self.repeat(name, prefix + settings["ExecStart"].removeprefix("/usr/bin/"))
+
+    def start(self, name, unit):
+        self.hosts[name].start(unit)
 
     def stop(self, name):
         """Stops a host's services, and returns their units."""

@@ -29,7 +29,7 @@ def start(desk: Host) -> None:
     (FOLDER / "home").mkdir(parents=True)
     shutil.chown(FOLDER / "home", "nobody")
     certify = (
-        f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={NAME}"
+        f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 730 -subj /CN={NAME}"
         f" -addext subjectAltName=DNS:{NAME} -keyout server.key -out server.pem"
     )
     subprocess.run(certify.split(), cwd=FOLDER, check=True, capture_output=True)

@@ -15,6 +15,7 @@ from first_day import FirstDay, substitute
 from follow import WORK, Host, read_guide, require
 from managed_hosts import PLAYBOOKS, replace_program
 from traffic import SLOW_RECORDS, Traffic, metric, slow_link
+from upkeep import check_disks_and_key, outlast_400_days
 
 
 def check_unchanged(output: str) -> None:
@@ -185,7 +186,17 @@ def add_region(day: FirstDay) -> None:
 
 
 SECOND_REGION = ["vault-4", "vault-5", "vault-6"]
-PARTS = {"repeat": repeat, "setting": change_setting, "upgrade": upgrade, "restore": restore, "region": add_region}
+PARTS = {
+    # This part comes first, because the restore's many records would contain a tag of four bytes by chance.
+    "disks": check_disks_and_key,
+    "repeat": repeat,
+    "setting": change_setting,
+    "upgrade": upgrade,
+    "restore": restore,
+    "region": add_region,
+    # This part comes last, because the clocks cannot go back.
+    "year": outlast_400_days,
+}
 
 
 def main(hosts: dict[str, Host]) -> None:
