@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import json
 import os
+import socket
 import ssl
 import subprocess
 import time
@@ -11,8 +12,8 @@ import tomllib
 
 VAULTS = [f"vault-{number}" for number in range(1, 7)]
 APPROVERS = [f"{committee}-{number}" for number in (1, 2, 3) for committee in ("workflow", "legal")]
-# Each service in the order of docs/upgrading.md, with the command that runs it.
-SERVICES = dict.fromkeys(VAULTS, "vault") | dict.fromkeys(APPROVERS, "approver") | {"edge-1": "edge", "intake-1": "desk"}
+# Each service in the order of docs/upgrading.md, with the command that runs it. `clerk` is the console's desk.
+SERVICES = dict.fromkeys(VAULTS, "vault") | dict.fromkeys(APPROVERS, "approver") | {"edge-1": "edge", "intake-1": "desk", "clerk": "desk"}
 PATIENCE_SECONDS = 180
 
 
@@ -52,7 +53,7 @@ class Cluster:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 dev.wait(10)
         self.stop("dev")
-        # `dev` has named its clerk's desk in the profiles, and that desk does not run here.
+        # `dev` has named its clerk's desk in the profiles, but the commands here must also work while that desk restarts.
         for profile in self.data.glob("profiles/*.toml"):
             lines = profile.read_text().splitlines(keepends=True)
             profile.write_text("".join(line for line in lines if not line.startswith("desk =")))
@@ -83,7 +84,7 @@ class Cluster:
         return self.folder / f"{name}.log"
 
     def spawn(self, name, command):
-        # Fourteen services share the machine.
+        # Fifteen services share the machine.
         environment = os.environ | {"TOKIO_WORKER_THREADS": "1"}
         with self.log(name).open("a") as log:
             self.processes[name] = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
@@ -144,11 +145,21 @@ class Cluster:
         require(status < 300, f"the edge answered {status}: {body}")
         return json.loads(body)["results"]
 
+    def call_desk(self, path, body):
+        """Makes a call as the console of the clerk Mila does, and returns the reply."""
+        connection = http.client.HTTPConnection("desk")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(PATIENCE_SECONDS)
+        connection.sock.connect(str(self.data / "clerk/console.sock"))
+        status, reply = exchange(connection, "POST", path, json.dumps(body), {"Bailiwick-Person": "mila"})
+        require(status == 200, f"the desk answered {path} with {status}: {reply}")
+        return json.loads(reply)
 
-def exchange(connection, method, path, body=None):
+
+def exchange(connection, method, path, body=None, headers=None):
     """Returns the status and body of an HTTP response. Both are None if the connection fails."""
     try:
-        connection.request(method, path, body, {"content-type": "application/json"})
+        connection.request(method, path, body, {"content-type": "application/json"} | (headers or {}))
         response = connection.getresponse()
         return response.status, response.read()
     except (OSError, http.client.HTTPException):

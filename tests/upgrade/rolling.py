@@ -3,7 +3,8 @@
 
 A backend stores records all the while, also without ids, and ends numbers by their digits. The upgrade is undone halfway and then completed, and requests with and without
 records are answered in each mixed state. At the end, every acknowledged record must open with the content that was sent, open requests must go
-on, holds must stand, and erased accounts must be empty. A second, smaller cluster is then upgraded while both
+on, holds must stand, and erased accounts must be empty. Letters must say what the backend has sent (letters.py), and
+ended orders must stay stopped in every state (endings.py). A second, smaller cluster is then upgraded while both
 organisations publish their bundles. A failure keeps the cluster's folder, with its logs.
 """
 
@@ -24,6 +25,8 @@ sys.dont_write_bytecode = True
 
 import published
 from cluster import APPROVERS, SERVICES, VAULTS, Cluster, Failure, require
+from endings import Endings
+from letters import Letters
 from users import AUTHORITIES, HOUR, MAX_RECORDS_PER_REQUEST, REVIEWERS, Backend, Office, timestamp
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -44,6 +47,10 @@ class Upgrade:
         self.backend = Backend(cluster)
         self.old = Office(cluster, self.backend, previous_program, samples)
         self.new = Office(cluster, self.backend, new_program, samples)
+        # These two open their own accounts, so each has its own backend.
+        self.letters = Letters(Backend(cluster))
+        backend = Backend(cluster)
+        self.endings = Endings(*(Office(cluster, backend, program, samples) for program in (previous_program, new_program)))
         self.holds = {}
         self.erased_accounts = []
         self.requests = {}
@@ -58,7 +65,10 @@ class Upgrade:
     def run(self, record_count):
         self.cluster.create(self.old.program)
         self.fill(record_count)
+        self.letters.send_before()
         self.leave_work_open()
+        self.endings.leave_orders()
+        report("The previous release has ended, recalled and corrected orders.")
         states = self.request_states(self.old)
         stop = threading.Event()
         with concurrent.futures.ThreadPoolExecutor() as pool:
@@ -73,6 +83,10 @@ class Upgrade:
         new_states = self.request_states(self.new)
         require(new_states == states, f"the requests were {states}, and are now {new_states}")
         self.finish_open_work()
+        self.endings.check_after_upgrade()
+        requests = sum(len(order.requests) for order in self.endings.ended)
+        report(f"All {requests} requests of {len(self.endings.ended)} ended orders stayed stopped, and the lawful orders were answered.")
+        report(f"All {self.letters.check(self.new)} results in the letters are true.")
         self.check_stored_data()
 
     def fill(self, record_count):
@@ -100,7 +114,7 @@ class Upgrade:
         office.refuse(requests["refused"])
         requests["held"] = office.enter("de-0")
         office.approve(requests["held"])
-        self.search_order = office.sign_order(SEARCHED_NUMBER, ["phone"], "identify")
+        self.search_order = office.sign_order([SEARCHED_NUMBER], ["phone"], "identify")
         requests["search"] = office.enter_search("de-searched", self.search_order)
         office.approve(requests["search"])
         for name, state in ("unopened", "disclosed"), ("held", "held-for-authority"), ("search", "disclosed"):
@@ -144,6 +158,7 @@ class Upgrade:
         self.new.disclose(PROBE_ACCOUNT)
         self.deny_with_both()
         self.hold_and_erase(self.new, "halfway")
+        self.letters.end("halfway")
         self.make_leader("vault-3")
         self.new.disclose(PROBE_ACCOUNT)
         self.old.call("operator-1", "operator", "replicas", "check")
@@ -155,15 +170,23 @@ class Upgrade:
     def upgrade_everything(self):
         # Approvers of 1.7.0 cannot clear a denial, so these wait until the approvers are upgraded.
         denials = []
-        for services in VAULTS, APPROVERS[:2], APPROVERS[2:]:
+        for stage, services in ("vaults", VAULTS), ("some-approvers", APPROVERS[:2]), ("approvers", APPROVERS[2:]):
             self.replace(services, self.new)
+            self.letters.end(stage)
+            if services is VAULTS:
+                self.endings.withdraw_and_go_on(self.old, "withdrawn-by-old")
+                # From here on the logs have an order's ending, which 1.7.0 cannot read (docs/upgrading.md).
+                self.verify_logs(self.old)
+                self.endings.withdraw_and_go_on(self.new, "withdrawn-by-new")
+            self.endings.check_stopped()
             self.old.disclose(PROBE_ACCOUNT)
             denials += [(office, office.enter_empty()) for office in (self.old, self.new)]
         for office, entered in denials:
             office.deny(*entered)
         self.hold_and_erase(self.old, "late")
         self.end_by_digits(self.backend.store_number("fr-plain-late"), "until")
-        self.replace(["edge-1", "intake-1"], self.new)
+        self.replace(["edge-1", "intake-1", "clerk"], self.new)
+        self.letters.send_after()
         # The new edge passes no digits on, so the vaults cannot tell which number has ended.
         for record in self.unended_number, self.backend.store_number("fr-plain-after"):
             self.end_by_digits(record, "doubtful_end")
@@ -181,6 +204,11 @@ class Upgrade:
             office.open_and_compare(requests[name])
         report("The new release has finished the open requests.")
 
+    @staticmethod
+    def verify_logs(auditor):
+        for jurisdiction in AUTHORITIES:
+            auditor.call("auditor-1", "log", "verify", jurisdiction)
+
     def check_stored_data(self):
         office = self.new
         for account, hold in self.holds.items():
@@ -195,9 +223,7 @@ class Upgrade:
                 field, ended_at = self.ends[account]
                 require([record.get(field) for record in records] == [ended_at], f"{field} is not {ended_at}: {records}")
         office.call("operator-1", "operator", "replicas", "check")
-        for auditor in self.old, self.new:
-            for jurisdiction in AUTHORITIES:
-                auditor.call("auditor-1", "log", "verify", jurisdiction)
+        self.verify_logs(office)
         record_count = sum(len(self.backend.acknowledged[account]) for account in accounts)
         report(f"All {record_count} acknowledged records opened unchanged. The replicas agree, and the logs verify.")
 

@@ -15,6 +15,8 @@ REVIEWERS = ["anna", "ben", "dora", "emil"]
 RECIPIENT = ["--recipient", "dev/keys/desk-1.card.toml"]
 MAX_RECORDS_PER_REQUEST = 10_000
 HOUR = 3600
+# The period of most orders: the last eleven hours.
+RECENT = object()
 NO_DATA = "Answer to your order: no data"
 
 
@@ -90,10 +92,10 @@ class Backend:
         self.store([record])
         return record
 
-    def end_by_digits(self, record):
+    def end_by_digits(self, record, seconds=None):
         """Ends a record's number by naming only its digits, and returns the time of the end."""
         ending = {"account": record["account"], "residence": record["residence"], "number": record["phone"]["number"],
-                  "ended_at": timestamp(this_minute() - 2 * HOUR)}
+                  "ended_at": timestamp(seconds or this_minute() - 2 * HOUR)}
 
         def send():
             results = self.cluster.put_records([ending], "/v1/endings") or [{"status": "unknown"}]
@@ -136,7 +138,7 @@ class Office:
         """Enters a request for all of an account's records. Germany's policy needs a signed order."""
         jurisdiction = jurisdiction_of(account)
         if jurisdiction == "DE":
-            return self.enter_order(account, self.sign_order(account, ["phone", "ip"], "history"))
+            return self.enter_order(account, self.sign_order([account], ["phone", "ip"], "history"))
         entered = self.call(
             "intake-1", "request", "new", *in_jurisdiction(account), "--authority", AUTHORITIES[jurisdiction],
             "--reference", next(self.references), "--subject", account, "--kind", "phone", "--kind", "ip",
@@ -144,17 +146,20 @@ class Office:
             "--cap", MAX_RECORDS_PER_REQUEST, "--legal-basis", "an example", *RECIPIENT)
         return entered["request"], account
 
-    def sign_order(self, subject, kinds, purpose):
-        """Signs a German order, and returns the name of its file."""
-        reference, now = next(self.references), this_minute()
-        scope = {"subjects": [subject], "kinds": kinds, "purpose": purpose, "from": timestamp(now - 11 * HOUR), "to": timestamp(now)}
+    def sign_order(self, subjects, kinds, purpose, period=RECENT, reference=None):
+        """Signs a German order, and returns the name of its file. The period is a pair of times, `RECENT` or None."""
+        name, now = next(self.references), this_minute()
+        scope = {"subjects": subjects, "kinds": kinds, "purpose": purpose}
+        if period:
+            start, end = (now - 11 * HOUR, now) if period is RECENT else period
+            scope |= {"from": timestamp(start), "to": timestamp(end)}
         order = json.loads((self.samples / "order.json").read_text()) | {
-            "reference": reference, "scope": scope, "issued_at": timestamp(now), "valid_from": timestamp(now - HOUR),
+            "reference": reference or name, "scope": scope, "issued_at": timestamp(now), "valid_from": timestamp(now - HOUR),
             "valid_until": timestamp(now + 240 * HOUR)}
         (self.cluster.folder / "unsigned.json").write_text(json.dumps(order))
         key = "dev/keys/officer-amtsgericht-berlin.key"
-        self.call(None, "order", "sign", "unsigned.json", "--key", key, "--out", f"{reference}.json")
-        return f"{reference}.json"
+        self.call(None, "order", "sign", "unsigned.json", "--key", key, "--out", f"{name}.json")
+        return f"{name}.json"
 
     def order_options(self):
         return "--jurisdiction", "DE", "--findings", self.samples / "findings.json", *RECIPIENT
@@ -187,13 +192,18 @@ class Office:
         for reviewer in REVIEWERS[2:]:
             self.call(reviewer, "review", "refuse", *self.arguments(request), "--code", "overbroad", "--yes")
 
-    def open_and_compare(self, request):
-        """Opens an approved request, requires exactly the acknowledged records of its account, and returns them."""
+    def release(self, request):
+        """Waits for an approved request's release, and clears it if it waits for the enforcing authority."""
         request_id, account = request
         self.wait_for_state(request, "held-for-authority", "disclosed")
         if self.state(request) == "held-for-authority":
             for reviewer in ("anna", "dora"):
                 self.call(reviewer, "request", "state", request_id, "enforcing-cleared", *in_jurisdiction(account), "--yes")
+
+    def open_and_compare(self, request):
+        """Opens an approved request, requires exactly the acknowledged records of its account, and returns them."""
+        request_id, account = request
+        self.release(request)
         file = self.cluster.folder / f"{request_id}.ndjson"
         self.call("desk-1", "disclose", "open", *self.arguments(request), "--out", file, "--wait-seconds", 120)
         lines = [json.loads(line) for line in file.read_text().splitlines()]
@@ -214,7 +224,7 @@ class Office:
     def enter_empty(self):
         """Enters a signed order about an account without records, and has it approved if the vaults ask for that."""
         account = f"de-unknown-{next(self.references)}"
-        order = self.sign_order(account, ["phone"], "identify")
+        order = self.sign_order([account], ["phone"], "identify")
         request = self.enter_order(account, order)
         self.wait_for_state(request, "no-data", "in-review")
         if self.state(request) == "in-review":
@@ -222,10 +232,11 @@ class Office:
         return request, order
 
     def deny(self, request, order):
-        """Requires the letter about an order without records."""
+        """Requires the letter about an order without records, and returns it."""
         self.wait_for_state(request, "no-data")
         letter = self.call("intake-1", "request", "letter", *self.arguments(request), "--order", order, "--language", "en")["letter"]
         require(NO_DATA in letter, f"the letter about {request} denies no records: {letter}")
+        return letter
 
     def place_hold(self, account):
         hold = self.call("intake-1", "hold", "place", *in_jurisdiction(account), "--subject", account,
