@@ -12,6 +12,7 @@ use bailiwick_answer::last_address::Unasked;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::related::was_answered;
 use bailiwick_client::{CallFailure, Cluster, SendError};
+use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::other_cases;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
@@ -352,6 +353,16 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
 
 /// Says what another request for the same order means for a letter about `view`.
 pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
+    let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
+    let is_same_kind = is_search(view) == is_search(other);
+    let has_other_subjects = is_same_kind && !subjects(other).is_subset(&subjects(view));
+    let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
+
+    // The request that a duplicate repeats is no other part of the order.
+    let is_repeated = is_same_kind && !has_other_subjects && !is_elsewhere;
+    if is_repeated && view.refusal == Some(RefusalCode::Duplicate) {
+        return OtherParts::Absent;
+    }
     if was_answered(other) || other.state.is_open() {
         return OtherParts::Answerable;
     }
@@ -360,10 +371,6 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
         other.state,
         RequestState::Withdrawn | RequestState::Recalled
     );
-    let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
-    let has_other_subjects =
-        is_search(view) == is_search(other) && !subjects(other).is_subset(&subjects(view));
-    let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
     if !is_void && (is_elsewhere || has_other_subjects) {
         OtherParts::Ended
     } else {
@@ -415,6 +422,25 @@ mod tests {
             .flat_map(|target| pseudonyms(&key(), target))
             .collect();
         view_about(&subjects)
+    }
+
+    #[test]
+    fn the_refusal_of_a_duplicate_promises_no_answer_for_the_request_that_it_repeats() {
+        for (code, other_account, expected) in [
+            (RefusalCode::Duplicate, "ada", OtherParts::Absent),
+            (RefusalCode::Duplicate, "bob", OtherParts::Answerable),
+            (RefusalCode::Overbroad, "ada", OtherParts::Answerable),
+        ] {
+            let mut refused = request_for(&["ada"]);
+            (refused.state, refused.refusal) = (RequestState::Refused, Some(code));
+            let mut answered = request_for(&[other_account]);
+            answered.state = RequestState::Delivered;
+            assert_eq!(
+                classify(&refused, &answered),
+                expected,
+                "{code:?} {other_account}"
+            );
+        }
     }
 
     fn compare(view: &RequestView, ordered: &[&str]) -> Coverage {
