@@ -85,12 +85,12 @@ class Endings:
         corrected.requests.append(self.old.call("intake-1", *words)["request"])
         self.lawful += [recalled, corrected]
 
-    def withdraw_and_go_on(self, office: Office, name: str) -> None:
-        """Withdraws an order in a mixed cluster, which must go on answering in that jurisdiction."""
+    def withdraw(self, office: Office, name: str) -> None:
+        """Withdraws an order in a mixed cluster."""
         order = self.issue(name)
         self.enter(order, "in-review")
         self.end(office, order, "withdrawn")
-        self.old.disclose(self.issue(f"beside-{name}").account)
+        self.require_stopped(order, order.requests[0])
 
     def check_stopped(self) -> None:
         """Enters each ended order again in every way, and requires that none of its requests is released."""

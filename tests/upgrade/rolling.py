@@ -171,13 +171,15 @@ class Upgrade:
         # Approvers of 1.7.0 cannot clear a denial, so these wait until the approvers are upgraded.
         denials = []
         for stage, services in ("vaults", VAULTS), ("some-approvers", APPROVERS[:2]), ("approvers", APPROVERS[2:]):
+            if stage == "approvers":
+                # The guide upgrades clerks last. If one comes early, her ending halts the approvers of 1.7.0 until
+                # their upgrade, and no auditor of 1.7.0 can read the log any more.
+                self.verify_logs(self.old)
+                self.endings.withdraw(self.new, "withdrawn-by-new")
             self.replace(services, self.new)
             self.letters.end(stage)
             if services is VAULTS:
-                self.endings.withdraw_and_go_on(self.old, "withdrawn-by-old")
-                # From here on the logs have an order's ending, which 1.7.0 cannot read (docs/upgrading.md).
-                self.verify_logs(self.old)
-                self.endings.withdraw_and_go_on(self.new, "withdrawn-by-new")
+                self.endings.withdraw(self.old, "withdrawn-by-old")
             self.endings.check_stopped()
             self.old.disclose(PROBE_ACCOUNT)
             denials += [(office, office.enter_empty()) for office in (self.old, self.new)]
