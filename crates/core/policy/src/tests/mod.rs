@@ -12,6 +12,7 @@ mod deadline;
 mod emergency;
 mod european;
 mod findings;
+mod kept_minutes;
 mod lead;
 mod lifecycle;
 mod next_step;
