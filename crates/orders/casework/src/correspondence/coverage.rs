@@ -351,6 +351,25 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
         .all(|subject| order.kinds.iter().all(|kind| covers(subject, kind)))
 }
 
+/// Returns whether `other` asks for no subject, kind of record or period beyond those of `view`. Two
+/// entries for the current number can have different minutes.
+fn asks_no_more(other: &RequestView, view: &RequestView) -> bool {
+    let is_current = |line: &ScopeLine| {
+        line.categories == [Category::Phone] && line.to.0.saturating_sub(line.from.0) == 1
+    };
+    other.request.scope.iter().all(|line| {
+        view.request.scope.iter().any(|own| {
+            let has_period = own.from <= line.from && line.to <= own.to;
+            own.subject == line.subject
+                && line
+                    .categories
+                    .iter()
+                    .all(|kind| own.categories.contains(kind))
+                && (has_period || (is_current(own) && is_current(line)))
+        })
+    })
+}
+
 /// Says what another request for the same order means for a letter about `view`.
 pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
@@ -359,7 +378,7 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
 
     // The request that a duplicate repeats is no other part of the order.
-    let is_repeated = is_same_kind && !has_other_subjects && !is_elsewhere;
+    let is_repeated = is_same_kind && !is_elsewhere && asks_no_more(other, view);
     if is_repeated && view.refusal == Some(RefusalCode::Duplicate) {
         return OtherParts::Absent;
     }
@@ -440,6 +459,28 @@ mod tests {
                 expected,
                 "{code:?} {other_account}"
             );
+        }
+    }
+
+    #[test]
+    fn a_duplicate_beside_a_part_for_other_records_is_only_a_part() {
+        let asking = |kind, from, to, state| {
+            let mut view = request_for(&["ada"]);
+            let line = &mut view.request.scope[0];
+            (line.categories, line.from.0, line.to.0) = (vec![kind], from, to);
+            view.state = state;
+            view.refusal = (state == RequestState::Refused).then_some(RefusalCode::Duplicate);
+            view
+        };
+
+        let refused = asking(Category::Phone, 10, 11, RequestState::Refused);
+        for (kind, from, to, expected) in [
+            (Category::Phone, 5, 6, OtherParts::Absent),
+            (Category::Phone, 5, 11, OtherParts::Answerable),
+            (Category::Ip, 10, 11, OtherParts::Answerable),
+        ] {
+            let other = asking(kind, from, to, RequestState::Delivered);
+            assert_eq!(classify(&refused, &other), expected, "{kind:?} {from} {to}");
         }
     }
 

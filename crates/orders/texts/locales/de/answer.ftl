@@ -537,7 +537,7 @@ reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = Die Vollstreckungsbehörde hat einen Ablehnungsgrund geltend gemacht.
 reasons-enforcing-authority-remedy = Bitte wenden Sie sich an diese Behörde.
 reasons-duplicate = Eine Anordnung zu diesen Daten in derselben Sache haben wir bereits erhalten.
-reasons-duplicate-remedy = Liegt Ihnen darauf keine Antwort vor oder soll die neue Anordnung die frühere ersetzen, teilen Sie uns das bitte mit. Eine Anordnung, die zurückgenommen, aufgehoben, beanstandet oder nicht rechtzeitig validiert wurde, führen wir nicht mehr aus. Benötigen Sie die Daten noch, erlassen Sie bitte eine neue.
+reasons-duplicate-remedy = Liegt Ihnen darauf keine Antwort vor oder soll die neue Anordnung die frühere ersetzen, teilen Sie uns das bitte mit. Eine Anordnung, die zurückgenommen, aufgehoben oder nicht rechtzeitig validiert wurde, führen wir nicht mehr aus. Benötigen Sie die Daten noch, erlassen Sie bitte eine neue.
 
 ## record: The details of one record.
 

@@ -774,7 +774,7 @@ reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = The enforcing authority has raised a ground for refusal.
 reasons-enforcing-authority-remedy = Please contact that authority.
 reasons-duplicate = We have already received an order in the same case for these data.
-reasons-duplicate-remedy = If you have no answer to that order, or this one replaces it, please tell us. We no longer carry out an order that was withdrawn, annulled, objected to or not validated in time. If you still need the data, please issue a new one.
+reasons-duplicate-remedy = If you have no answer to that order, or this one replaces it, please tell us. We no longer carry out an order that was withdrawn, annulled or not validated in time. If you still need the data, please issue a new one.
 
 ## record: The details of one record.
 

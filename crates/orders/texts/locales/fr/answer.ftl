@@ -541,7 +541,7 @@ reasons-de-facto-impossibility-remedy = {""}
 reasons-enforcing-authority = L'autorité chargée de l'exécution a invoqué un motif de refus.
 reasons-enforcing-authority-remedy = Veuillez prendre contact avec cette autorité.
 reasons-duplicate = Nous avons déjà reçu, dans la même affaire, une injonction portant sur ces données.
-reasons-duplicate-remedy = Si vous n'avez pas reçu de réponse à cette injonction, ou si la présente la remplace, veuillez nous en informer. Nous n'exécutons plus une injonction qui a été retirée, annulée, contestée ou qui n'a pas été validée à temps. Si les données vous sont toujours nécessaires, veuillez en émettre une nouvelle.
+reasons-duplicate-remedy = Si vous n'avez pas reçu de réponse à cette injonction, ou si la présente la remplace, veuillez nous en informer. Nous n'exécutons plus une injonction qui a été retirée ou annulée, ou qui n'a pas été validée à temps. Si les données vous sont toujours nécessaires, veuillez en émettre une nouvelle.
 
 ## record: The details of one record.
 
