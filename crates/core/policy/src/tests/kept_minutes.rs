@@ -30,7 +30,7 @@ enum Kind {
 /// An entry: its kind, the hours after noon of its log time and of its minute, its progress, and
 /// whether a retraction has followed.
 #[derive(Clone, Copy, Debug)]
-struct Logged(Kind, u32, u32, Progress, bool);
+struct EntryRow(Kind, u32, u32, Progress, bool);
 
 fn minute(hours: u32) -> Minute {
     NOON.plus(Duration::from_hours(hours.into())).minute()
@@ -45,13 +45,13 @@ fn line(subject: SubjectPseudonym, hours: u32) -> [ScopeLine; 1] {
     }]
 }
 
-fn find(log: &[Logged]) -> KeptMinutes {
+fn find(log: &[EntryRow]) -> KeptMinutes {
     let mut ordered = World::new().case.order.scope;
     (ordered.is_current, ordered.from, ordered.to) = (true, NOON, minute(24).start());
 
     let scopes: Vec<_> = log
         .iter()
-        .map(|Logged(kind, _, asked, ..)| match kind {
+        .map(|EntryRow(kind, _, asked, ..)| match kind {
             Kind::Search => line(NUMBER, *asked),
             _ => line(ACCOUNT, *asked),
         })
@@ -60,7 +60,7 @@ fn find(log: &[Logged]) -> KeptMinutes {
         .iter()
         .zip(&scopes)
         .map(
-            |(&Logged(kind, at, _, progress, is_outdated), scope)| CaseEntry {
+            |(&EntryRow(kind, at, _, progress, is_outdated), scope)| CaseEntry {
                 scope,
                 logged_at: minute(at).start(),
                 is_search: matches!(kind, Kind::Search | Kind::SearchForAccount),
@@ -83,21 +83,21 @@ fn the_strongest_entry_gives_the_minute() {
     use Kind::{Other, Own, Search, SearchForAccount};
 
     #[rustfmt::skip]
-    let rows: [(&[Logged], Option<u32>, bool); 12] = [
-        (&[Logged(Own, 1, 1, Stopped, false)], None, false),
-        (&[Logged(Own, 1, 1, Denied, false), Logged(Own, 2, 2, Released, false)], Some(2), false),
-        (&[Logged(Own, 1, 1, Open, false), Logged(Own, 2, 2, Open, false)], Some(1), true),
-        (&[Logged(Other, 1, 1, Released, false)], None, false),
-        (&[Logged(Other, 1, 1, Released, true), Logged(Own, 2, 2, Open, true)], Some(2), false),
-        (&[Logged(Other, 1, 1, Released, true), Logged(Own, 2, 2, Open, false)], Some(1), true),
+    let rows: [(&[EntryRow], Option<u32>, bool); 12] = [
+        (&[EntryRow(Own, 1, 1, Stopped, false)], None, false),
+        (&[EntryRow(Own, 1, 1, Denied, false), EntryRow(Own, 2, 2, Released, false)], Some(2), false),
+        (&[EntryRow(Own, 1, 1, Open, false), EntryRow(Own, 2, 2, Open, false)], Some(1), true),
+        (&[EntryRow(Other, 1, 1, Released, false)], None, false),
+        (&[EntryRow(Other, 1, 1, Released, true), EntryRow(Own, 2, 2, Open, true)], Some(2), false),
+        (&[EntryRow(Other, 1, 1, Released, true), EntryRow(Own, 2, 2, Open, false)], Some(1), true),
         // Another order's minute counts only after a retraction.
-        (&[Logged(Other, 1, 1, Stopped, false), Logged(Own, 2, 1, Open, false)], None, false),
-        (&[Logged(Search, 1, 0, Released, true)], Some(1), false),
-        (&[Logged(Search, 1, 0, Released, false)], None, false),
-        (&[Logged(Search, 1, 0, Stopped, true)], None, false),
+        (&[EntryRow(Other, 1, 1, Stopped, false), EntryRow(Own, 2, 1, Open, false)], None, false),
+        (&[EntryRow(Search, 1, 0, Released, true)], Some(1), false),
+        (&[EntryRow(Search, 1, 0, Released, false)], None, false),
+        (&[EntryRow(Search, 1, 0, Stopped, true)], None, false),
         // A search allows no minute by its lines, and binds no account.
-        (&[Logged(Search, 1, 1, Open, false), Logged(Own, 2, 1, Open, false)], None, false),
-        (&[Logged(SearchForAccount, 1, 1, Released, true)], None, false),
+        (&[EntryRow(Search, 1, 1, Open, false), EntryRow(Own, 2, 1, Open, false)], None, false),
+        (&[EntryRow(SearchForAccount, 1, 1, Released, true)], None, false),
     ];
 
     for (log, hours, is_contested) in rows {
@@ -114,7 +114,7 @@ fn only_an_unbound_request_may_copy_an_allowed_minute() {
         (Stopped, 2, None),
         (Open, 2, Some(1)),
     ] {
-        let mut kept = find(&[Logged(Kind::Own, 1, 1, progress, false)]);
+        let mut kept = find(&[EntryRow(Kind::Own, 1, 1, progress, false)]);
         kept.allow_copy(minute(copied));
         assert_eq!(
             kept.earliest(),
